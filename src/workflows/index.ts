@@ -6,13 +6,7 @@ export { bpmnFindings } from './bpmn/findings.ts';
 export { bpmnModel } from './bpmn/model.ts';
 export { type BpmnProcess, isBpmn, readBpmn } from './bpmn/read.ts';
 export { longestTime } from './checks/duration.ts';
-export {
-  type Finding,
-  type FindingKind,
-  type WorkflowAnswer,
-  type WorkflowQuestion,
-  workflowFindings,
-} from './checks/findings.ts';
+export { workflowFindings } from './checks/findings.ts';
 export { compositionFindings } from './compositions/findings.ts';
 export type { Json, JsonObject } from './data/json.ts';
 export { type NamedWorkflow, readWorkflow, readWorkflows } from './definition/read.ts';
@@ -22,4 +16,6 @@ export { type ExecutionOptions, type ExecutionResult, execute } from './executio
 export type { HistoryEvent } from './execution/history.ts';
 export { answering, mockedServices } from './execution/mocks.ts';
 export type { Services, TaskCall, TaskOutcome } from './execution/services.ts';
+export type { Finding, WorkflowAnswer, WorkflowQuestion } from './rules/finding.ts';
+export type { FindingKind } from './rules/rules.ts';
 export { workflowSystem } from './system/system.ts';

@@ -15,18 +15,19 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   fuzzing: ['model', 'simulator', 'checker', 'histories'],
   statistics: ['model', 'simulator'],
   monitoring: ['model', 'simulator'],
-  workflows: ['model', 'checker', 'reports', 'patterns'],
+  findings: ['model'],
+  workflows: ['model', 'findings', 'checker', 'reports', 'patterns'],
   protocols: ['model', 'histories', 'fuzzing'],
   patterns: ['model', 'histories', 'fuzzing', 'monitoring', 'protocols'],
   reports: ['index', 'model', 'simulator', 'checker', 'histories', 'fuzzing', 'protocols'],
   studies: [
     ...['index', 'model', 'simulator', 'checker', 'histories', 'fuzzing', 'statistics'],
-    ...['protocols', 'patterns', 'reports', 'monitoring', 'workflows'],
+    ...['protocols', 'patterns', 'reports', 'monitoring', 'findings', 'workflows'],
   ],
   explorer: ['model', 'simulator', 'checker', 'reports'],
   cli: [
     ...['index', 'model', 'simulator', 'checker', 'histories', 'fuzzing', 'protocols', 'patterns'],
-    ...['statistics', 'reports', 'studies', 'explorer', 'monitoring', 'workflows'],
+    ...['statistics', 'reports', 'studies', 'explorer', 'monitoring', 'findings', 'workflows'],
   ],
   // The public entry point of the core.
   index: ['model', 'simulator', 'checker', 'histories'],

@@ -1,6 +1,6 @@
 /** What is wrong with a BPMN process: whether it can get stuck, has dead steps, or does a step twice at once. */
 import { check } from '../../checker/check.ts';
-import type { Finding, WorkflowAnswer } from '../checks/findings.ts';
+import { type Finding, findingOf, type WorkflowAnswer } from '../rules/finding.ts';
 import { bpmnModel, type TokenState } from './model.ts';
 import type { BpmnProcess } from './read.ts';
 
@@ -21,18 +21,19 @@ export function bpmnFindings(process: BpmnProcess, maxStates = 200_000): Workflo
     const [, name] = /^reached (.*)$/.exec(property.name) ?? [];
     if (name !== undefined) {
       if (property.verdict === 'violated' || (property.verdict === 'unknown' && result.complete))
-        findings.push({
-          kind: 'unreachable',
-          states: [name],
-          what: `${name} is never reached`,
-          story: [],
-        });
+        findings.push(
+          findingOf('unreachable', {
+            states: [name],
+            what: `${name} is never reached`,
+            story: [],
+          }),
+        );
       continue;
     }
     const paths = (property.counterexamples ??
       (property.counterexample === undefined ? [] : [property.counterexample])) as readonly Path[];
     for (const path of paths) {
-      const finding = findingOf(property.name, path, process);
+      const finding = findingOfPath(property.name, path, process);
       const key = `${finding.kind} ${finding.states.join()}`;
       if (!seen.has(key)) findings.push(finding);
       seen.add(key);
@@ -46,10 +47,12 @@ export function bpmnFindings(process: BpmnProcess, maxStates = 200_000): Workflo
     undoing: new Map(undoing),
     distinct: result.distinct,
     isComplete: result.complete,
+    checked: ['deadlocks', 'waits without a timeout', 'unreachable elements'],
+    notChecked: [],
   };
 }
 
-function findingOf(property: string, { steps }: Path, { nodes }: BpmnProcess): Finding {
+function findingOfPath(property: string, { steps }: Path, { nodes }: BpmnProcess): Finding {
   const story = steps.map(({ label }) => label);
   const last = steps.at(-1)?.state;
   const tokens = last?.tokens ?? [];
@@ -63,14 +66,14 @@ function findingOf(property: string, { steps }: Path, { nodes }: BpmnProcess): F
   if (property === 'it never waits forever') {
     const [, name = ''] = /^(.*) gets no message$/.exec(story.at(-1) ?? '') ?? [];
     const what = `${name} waits forever if its message does not come: nothing limits the time`;
-    return { kind: 'waits', states: [name], what, story };
+    return findingOf('unbounded-wait', { states: [name], what, story });
   }
   if (property === 'nothing is stuck') {
     const states = named(tokens);
     const what = `the process is stuck at ${states.join(', ')}, which waits for a branch that does not come`;
-    return { kind: 'waits', states, what, story };
+    return findingOf('deadlock', { states, what, story });
   }
   const twice = named(tokens.filter((flow, index) => tokens.indexOf(flow) !== index));
   const what = `${twice.join(', ')} happens twice: two branches come to it without being joined`;
-  return { kind: 'twice', states: twice, what, story };
+  return findingOf('duplicate-effect', { states: twice, what, story });
 }

@@ -1,7 +1,6 @@
 /** What is wrong with a workflow: each finding with its shortest story. */
 import { check } from '../../checker/check.ts';
 import type { JsonObject } from '../data/json.ts';
-import type { Finding } from '../definition/finding.ts';
 import {
   isDistributed,
   type MachineDefinition,
@@ -9,6 +8,12 @@ import {
   type StateDefinition,
 } from '../definition/types.ts';
 import { matches, names } from '../execution/errors.ts';
+import {
+  type Finding,
+  findingOf,
+  type WorkflowAnswer,
+  type WorkflowQuestion,
+} from '../rules/finding.ts';
 import { nameInFile, needsTwoItems, withItems } from './items.ts';
 import {
   exceededThreshold,
@@ -22,24 +27,6 @@ import {
   workflowModel,
 } from './model.ts';
 import { type Undoing, undoingOf, waysOf } from './undo.ts';
-
-export type { Finding, FindingKind } from '../definition/finding.ts';
-
-export interface WorkflowAnswer {
-  readonly findings: readonly Finding[];
-  readonly undoing: Undoing;
-  /** States of the model that were visited. */
-  readonly distinct: number;
-  /** False if the budget ran out: there can be more findings. */
-  readonly isComplete: boolean;
-}
-
-export interface WorkflowQuestion {
-  /** Which task undoes which, beside what is read off the definition. */
-  readonly undoing?: Undoing;
-  /** Default 200,000. */
-  readonly maxStates?: number;
-}
 
 /** Looks at every way that the workflow can take with services that succeed, fail, time out or never answer. */
 export function workflowFindings(
@@ -65,7 +52,11 @@ export function workflowFindings(
   }
   return {
     findings: [...(definition.Findings ?? []), ...found, ...definitionFindings(definition)],
-    ...{ undoing, distinct, isComplete },
+    undoing,
+    distinct,
+    isComplete,
+    checked: ['waits without a timeout', ...(undoing.size > 0 ? ['missing compensation'] : [])],
+    notChecked: undoing.size > 0 ? [] : ['compensation (no pair of tasks was recognised)'],
   };
 }
 
@@ -95,7 +86,7 @@ function searched(
     const paths = (property.counterexamples ??
       (property.counterexample === undefined ? [] : [property.counterexample])) as readonly Path[];
     for (const path of paths) {
-      const finding = findingOf(property.name, path, undoing);
+      const finding = findingOfPath(property.name, path, undoing);
       if (!found.some((one) => isSame(one, finding))) found.push(finding);
     }
   }
@@ -107,7 +98,7 @@ interface Path {
   readonly steps: readonly { readonly label: string; readonly state: WorkflowState }[];
 }
 
-function findingOf(property: string, { initial, steps }: Path, undoing: Undoing): Finding {
+function findingOfPath(property: string, { initial, steps }: Path, undoing: Undoing): Finding {
   const story = steps.map(({ label }) => label);
   const path = [initial, ...steps.map(({ state }) => state)].flatMap(({ place }) =>
     placesIn(place).map(nameInFile),
@@ -115,29 +106,32 @@ function findingOf(property: string, { initial, steps }: Path, undoing: Undoing)
   const last = steps.at(-1)?.state as WorkflowState;
   const [, waiting = ''] = /^(.*) gets no answer$/.exec(story.at(-1) ?? '') ?? [];
   if (property === 'it never waits forever')
-    return {
-      kind: 'waits',
+    return findingOf('unbounded-wait', {
       states: [waiting],
       what: `${waiting} waits forever if its answer is lost: neither it nor the workflow has a time limit`,
       story,
       path,
-    };
+    });
   const { hidden } = last;
   if (hidden !== undefined) {
     const places = [initial, ...steps.slice(0, -1).map(({ state }) => state)].map(
       ({ place }) => place,
     );
     const failed = failedBefore(hidden.end, places);
-    return { kind: 'hidden', states: [failed], what: hiddenWords(failed, hidden), story, path };
+    return findingOf('swallowed-error', {
+      states: [failed],
+      what: hiddenWords(failed, hidden),
+      story,
+      path,
+    });
   }
   const done = [...new Set(last.done.map(nameInFile))];
-  return {
-    kind: 'half done',
+  return findingOf('missing-compensation', {
     states: done,
     what: `the workflow fails, and this stays done: ${undoneWords(done, undoing)}`,
     story,
     path,
-  };
+  });
 }
 
 /** The state whose error was caught, on a way that has come to the last state of its machine. */
@@ -177,35 +171,39 @@ function definitionFindings(machine: MachineDefinition, isTolerated = false): re
   const reached = reachedFrom(machine);
   const findings: Finding[] = Object.keys(machine.States)
     .filter((name) => !reached.has(name))
-    .map((name) => ({
-      kind: 'unreachable',
-      states: [name],
-      what: `${name} is never reached: no state leads to it`,
-      story: [],
-    }));
+    .map((name) =>
+      findingOf('unreachable', {
+        states: [name],
+        what: `${name} is never reached: no state leads to it`,
+        story: [],
+      }),
+    );
   if (machine.TimeoutSeconds === undefined)
     for (const loop of loopsOf(machine))
-      findings.push({
-        kind: 'endless',
-        states: loop,
-        what: `${loop.join(', ')} ${loop.length > 1 ? 'repeat' : 'repeats'} as long as the data say so, and the workflow has no time limit`,
-        story: [],
-      });
+      findings.push(
+        findingOf('unbounded-loop', {
+          states: loop,
+          what: `${loop.join(', ')} ${loop.length > 1 ? 'repeat' : 'repeats'} as long as the data say so, and the workflow has no time limit`,
+          story: [],
+        }),
+      );
   for (const [name, state] of Object.entries(machine.States)) {
     if (state.Type === 'Task' && mayHappenTwice(state))
-      findings.push({
-        kind: 'twice',
-        states: [name],
-        what: `${name} can have its effect twice: it is tried again after a time-out, when its first attempt may have worked`,
-        story: [],
-      });
+      findings.push(
+        findingOf('duplicate-effect', {
+          states: [name],
+          what: `${name} can have its effect twice: it is tried again after a time-out, when its first attempt may have worked`,
+          story: [],
+        }),
+      );
     if (mayMatchNothing(state) && !isTolerated)
-      findings.push({
-        kind: 'uncaught',
-        states: [name],
-        what: `${name} has no Default: if none of its rules holds, it ends the workflow with States.Runtime, which no Catcher takes`,
-        story: [],
-      });
+      findings.push(
+        findingOf('missing-default', {
+          states: [name],
+          what: `${name} has no Default: if none of its rules holds, it ends the workflow with States.Runtime, which no Catcher takes`,
+          story: [],
+        }),
+      );
     // An iteration that is an execution of its own ends alone.
     const isAlone = isDistributed(state);
     const isCaught = toleratesFailures(state) || isCaughtHere(state, exceededThreshold);
@@ -216,12 +214,13 @@ function definitionFindings(machine: MachineDefinition, isTolerated = false): re
     uncaughtTimeout(state) ? [name] : [],
   );
   if (gaps.length > 0)
-    findings.push({
-      kind: 'uncaught',
-      states: gaps,
-      what: `no Catcher takes a time-out (States.Timeout) of ${gaps.join(', ')}: it ends the workflow`,
-      story: [],
-    });
+    findings.push(
+      findingOf('uncaught-timeout', {
+        states: gaps,
+        what: `no Catcher takes a time-out (States.Timeout) of ${gaps.join(', ')}: it ends the workflow`,
+        story: [],
+      }),
+    );
   return findings;
 }
 

@@ -5,8 +5,13 @@
 import { check } from '../../checker/check.ts';
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import { type Composition, ownErrors } from '../../patterns/composition/plan.ts';
-import type { Finding, WorkflowAnswer, WorkflowQuestion } from '../checks/findings.ts';
 import { namedPairs } from '../checks/pairs.ts';
+import {
+  type Finding,
+  findingOf,
+  type WorkflowAnswer,
+  type WorkflowQuestion,
+} from '../rules/finding.ts';
 import { stepsOf } from './any-data.ts';
 import { compositionModel, ownFailures, questions } from './model.ts';
 
@@ -35,14 +40,26 @@ export function compositionFindings(
     const story = (path?.steps ?? []).map(({ label }) => label).filter((label) => label !== '');
     return [{ ...finding, story }];
   });
-  return { findings, undoing, distinct: result.distinct, isComplete: result.complete };
+  return {
+    findings,
+    undoing,
+    distinct: result.distinct,
+    isComplete: result.complete,
+    checked: [
+      'deadlocks',
+      'calls that outlast the workflow',
+      'unreachable steps',
+      ...(undoing.size > 0 ? ['missing compensation'] : []),
+    ],
+    notChecked: undoing.size > 0 ? [] : ['compensation (no pair of tasks was recognised)'],
+  };
 }
 
 interface Path {
   readonly steps: readonly { readonly label: string }[];
 }
 
-type Mistake = readonly [question: string, finding: Omit<Finding, 'story'>];
+type Mistake = readonly [question: string, finding: Finding];
 
 const causes = {
   [ownErrors.noChoice]: 'a choice has no part for the case that none of its rules is true',
@@ -57,50 +74,45 @@ function mistakes(
   return [
     [
       questions.ends,
-      {
-        kind: 'waits',
+      findingOf('deadlock', {
         states: [],
         what: 'the workflow can come to a state from which it never ends',
-      },
+      }),
     ],
     [
       questions.completes,
-      {
-        kind: 'unreachable',
+      findingOf('unreachable', {
         states: [],
         what: 'the workflow never completes: every way ends with a failure',
-      },
+      }),
     ],
     ...ownFailures.map(
       (error): Mistake => [
         questions.catches(error),
-        {
-          kind: 'uncaught',
+        findingOf('uncaught-error', {
           states: [],
           what: `${causes[error]}, and the workflow fails with ${error}`,
-        },
+        }),
       ],
     ),
     ...steps.flatMap((step): readonly Mistake[] => [
       [
         questions.undoes(step),
-        {
-          kind: 'half done',
+        findingOf('missing-compensation', {
           states: [step],
           what: `the workflow fails, and ${step} stays done, or may be done: ${undoing.get(step)} would undo it`,
-        },
+        }),
       ],
       [
         questions.leavesNothing(step),
-        {
-          kind: 'under way',
+        findingOf('abandoned-call', {
           states: [step],
           what: `the call of ${step} can have its effect after the end of the workflow: it was taken back, and nobody waits for the answer`,
-        },
+        }),
       ],
       [
         questions.asks(step),
-        { kind: 'unreachable', states: [step], what: `${step} is never reached` },
+        findingOf('unreachable', { states: [step], what: `${step} is never reached` }),
       ],
     ]),
   ];

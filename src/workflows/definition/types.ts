@@ -1,6 +1,6 @@
 /** The parts of a workflow definition, as they stand in the file. */
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
-import type { Finding } from './finding.ts';
+import type { Finding } from '../rules/finding.ts';
 import { otherLanguage } from './languages.ts';
 
 export type StateType =

@@ -1,7 +1,7 @@
 /** What only the Open Workflow format can have wrong: tasks that run on by their order, and events that never come. */
 import { suggestion } from '../../model/data/errors.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
-import type { Finding } from '../definition/finding.ts';
+import { type Finding, findingOf } from '../rules/finding.ts';
 import type { Tasks } from './tasks.ts';
 
 export function openFindings(document: JsonObject, tasks: Tasks): readonly Finding[] {
@@ -33,7 +33,7 @@ function neverComing(cases: readonly JsonObject[], events: readonly string[]): r
     const [, nearest] = /"(.*)"/.exec(suggestion(type, events)) ?? [];
     const instead = nearest === undefined ? '' : `, but one of the type ${nearest} does`;
     const what = `${String(then)} is never reached: no event of the type ${type} starts the workflow${instead}`;
-    return [{ kind: 'unreachable', states: [String(then)], what, story: [] }];
+    return [findingOf('unreachable', { states: [String(then)], what, story: [] })];
   });
 }
 
@@ -49,13 +49,12 @@ function runningOn(name: string, cases: readonly JsonObject[], tasks: Tasks): re
         const before = tasks[start + index - 1]?.[0] as string;
         const what = `${before} runs on into ${step}, which is another way out of ${name}; if that is not meant, write "then: end" in ${before}`;
         return [
-          {
-            kind: 'runs on',
+          findingOf('switch-fallthrough', {
             states: [before, step],
             what,
             story: [...story, `${step} begins`],
             path: [from, before, step],
-          },
+          }),
         ];
       }
       if (task.then !== undefined || task.switch !== undefined || task.raise !== undefined)

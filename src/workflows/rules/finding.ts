@@ -1,0 +1,44 @@
+/** The options and the result that the analyses of all workflow formats share. */
+import type { AnalysisControl, Coverage, SourceFinding } from '../../findings/finding.ts';
+import type { Json } from '../data/json.ts';
+import { type FindingKind, type RuleId, workflowRules } from './rules.ts';
+
+export interface Finding extends SourceFinding {
+  readonly rule: RuleId;
+  readonly kind: FindingKind;
+  /** The states that the counterexample passes through. */
+  readonly path?: readonly string[];
+  /** The contents of the files for `--mocks` and `--input` with which an execution shows the defect. */
+  readonly reproduction?: { readonly mocks: Json; readonly input?: Json };
+}
+
+type Details = Pick<Finding, 'states' | 'what'> & Partial<Omit<Finding, 'rule' | 'kind'>>;
+
+/** A finding of a rule. The rule supplies the kind, and the severity and the fix unless they are given. */
+export function findingOf(rule: RuleId, details: Details): Finding {
+  const { kind, severity, fix } = workflowRules[rule];
+  return { rule, severity, kind, fix, story: [], ...details };
+}
+
+/** The options of an analysis. A name that is no task of the workflow is ignored. */
+export interface WorkflowQuestion extends AnalysisControl<Finding> {
+  /** For a task, its compensation, in addition to the pairs that are recognised. */
+  readonly undoing?: ReadonlyMap<string, string>;
+  /** The same with several compensations for a task, any one of which is enough. */
+  readonly compensations?: ReadonlyMap<string, readonly string[]>;
+  /** Tasks that can safely run more than once. */
+  readonly idempotent?: readonly string[];
+  /** Default 200,000. */
+  readonly maxStates?: number;
+}
+
+/** The result of an analysis. */
+export interface WorkflowAnswer extends Coverage {
+  readonly findings: readonly Finding[];
+  /** For each task that has one, the compensation that the analysis assumed. */
+  readonly undoing: ReadonlyMap<string, string>;
+  /** The number of distinct states that were visited. */
+  readonly distinct: number;
+  /** False if the budget ran out or the analysis was stopped: there can be more findings. */
+  readonly isComplete: boolean;
+}

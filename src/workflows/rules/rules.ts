@@ -1,0 +1,97 @@
+/** The rules for workflows. A defect has the same id in every format, and a released id never changes. */
+import type { Rule } from '../../findings/finding.ts';
+
+/** A group of rules, and a column in the table of several workflows. */
+export type FindingKind =
+  | 'runs on'
+  | 'waits'
+  | 'half done'
+  | 'under way'
+  | 'hidden'
+  | 'unreachable'
+  | 'endless'
+  | 'twice'
+  | 'uncaught';
+
+export const workflowRules = {
+  'unbounded-wait': {
+    kind: 'waits',
+    severity: 'error',
+    description: 'A wait for a callback, an activity or a message has no timeout',
+    fix: 'add a timeout, and handle it',
+  },
+  deadlock: {
+    kind: 'waits',
+    severity: 'error',
+    description: 'The workflow can reach a state in which it has not ended and no step is possible',
+    fix: 'make sure that everything it waits for happens on every path',
+  },
+  'missing-compensation': {
+    kind: 'half done',
+    severity: 'error',
+    description: 'The workflow can fail after a task without running the compensation of that task',
+    fix: 'catch the error and run the compensation',
+  },
+  'abandoned-call': {
+    kind: 'under way',
+    severity: 'warning',
+    description: 'A cancelled call can take effect after the workflow has ended',
+    fix: 'wait for the response, or make a late effect harmless',
+  },
+  'swallowed-error': {
+    kind: 'hidden',
+    severity: 'warning',
+    description: 'An error is caught, and the workflow succeeds without reporting it',
+    fix: 'fail after handling the error, or put the error into the output',
+  },
+  'uncaught-error': {
+    kind: 'uncaught',
+    severity: 'warning',
+    description: 'An error that the workflow itself raises has no handler',
+    fix: 'add a handler for the error',
+  },
+  'uncaught-timeout': {
+    kind: 'uncaught',
+    severity: 'warning',
+    description: 'A task handles other errors, but not its own timeout',
+    fix: 'add a handler for the timeout',
+  },
+  'missing-default': {
+    kind: 'uncaught',
+    severity: 'note',
+    description: 'A choice has no default, so it fails if none of its conditions holds',
+    fix: 'add a default branch',
+  },
+  'duplicate-effect': {
+    kind: 'twice',
+    severity: 'warning',
+    description: 'A retry can repeat a task that has already taken effect',
+    fix: 'make the task idempotent and list it under "idempotent" in the config file, or do not retry it',
+  },
+  'switch-fallthrough': {
+    kind: 'runs on',
+    severity: 'warning',
+    description: 'One branch of a switch continues into another',
+    fix: 'end the branch with "then"',
+  },
+  'infinite-loop': {
+    kind: 'endless',
+    severity: 'error',
+    description: 'The workflow can enter a loop that it can never leave',
+    fix: 'add an exit to the loop',
+  },
+  'unbounded-loop': {
+    kind: 'endless',
+    severity: 'note',
+    description: 'A loop or a retry has neither a maximum count nor a timeout',
+    fix: 'limit the number of iterations, or give the workflow a timeout',
+  },
+  unreachable: {
+    kind: 'unreachable',
+    severity: 'warning',
+    description: 'No execution reaches a step',
+    fix: 'connect the step, or remove it',
+  },
+} as const satisfies Readonly<Record<string, Rule & { readonly kind: FindingKind }>>;
+
+export type RuleId = keyof typeof workflowRules;
