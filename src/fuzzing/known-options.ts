@@ -1,5 +1,5 @@
 /** The options of all generators, so that a misspelt one is refused by each of them. */
-import { refuseUnknownFields } from '../model/data/fields.ts';
+import { validateOptions } from '../model/data/fields.ts';
 
 /**
  * One list for all: the same object often goes to several generators, and each reads its part.
@@ -25,6 +25,6 @@ export const known = {
 } as const;
 
 /** Throws a UserMistake for an option that no generator has; `by` is the function that was called. */
-export function refuseUnknownOptions(options: unknown, by: string): void {
-  refuseUnknownFields(options, known, `the options of ${by}`);
+export function refuseUnknownOptions(options: object, by: string): void {
+  validateOptions(by, options, known);
 }

@@ -1,5 +1,7 @@
 /** Checks a history: is there one order of all operations that respects real time and explains every answer? */
+
 import { UserMistake } from '../model/data/errors.ts';
+import { validateOptions } from '../model/data/fields.ts';
 import { canonical, type PlainData } from '../model/data/plain-data.ts';
 import type { Verdict } from '../model/system/property.ts';
 import { type Explanation, explain, type Placement, placements } from './explanation.ts';
@@ -65,6 +67,7 @@ export function checkHistory<State>(
   model: Model<State>,
   options: HistoryOptions = {},
 ): HistoryResult {
+  validateOptions('checkHistory', options, { maxSteps: true, where: true });
   const { maxSteps = defaultMaxSteps, where = (index) => `operation ${index + 1}` } = options;
   assertModel(model, 'the model');
   if (!(maxSteps > 0))

@@ -4,6 +4,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { run } from '../simulator/index.ts';
 import type { Run, RunListener, RunOptions } from '../simulator/options.ts';
 import { situationOf } from '../simulator/run-settings.ts';
+import { validateWatchOptions } from './known-options.ts';
 import { type Alert, RuleEvaluator, type RuleOptions } from './rules/evaluate-rules.ts';
 import type { Rule, RuleGroup } from './rules/rule-file.ts';
 import { type ScrapeOptions, Scraper } from './scrape/scraper.ts';
@@ -45,6 +46,7 @@ export function watchRun(
   rules: readonly RuleGroup[],
   watch: WatchOptions = {},
 ): WatchedRun {
+  validateWatchOptions('watchRun', watch);
   const series = new SeriesStore();
   const { nodes } = situationOf(system, options).instance;
   const scraper = new Scraper(
@@ -85,6 +87,7 @@ export function watchSeries(
   endMs: number,
   options: RuleOptions = {},
 ): Pick<WatchedRun, 'alerts' | 'mistakes'> {
+  validateWatchOptions('watchSeries', options);
   const evaluator = new RuleEvaluator(rules, series, options);
   const places = new Map(rules.flatMap((group) => group.rules).map((rule, index) => [rule, index]));
   const open = new Map<string, AlertPeriod>();

@@ -2,7 +2,9 @@
  * The comparison: it measures runs, checks properties, compares each result with its claim, and writes the
  * pages.
  */
+
 import { suggestion, UserMistake } from '../model/data/errors.ts';
+import { validateOptions } from '../model/data/fields.ts';
 import { incidentSystem } from '../patterns/incidents/system.ts';
 import { commitProtocols } from '../protocols/commit/commit-protocols.ts';
 import type { CommitProtocol } from '../protocols/commit/contract.ts';
@@ -46,6 +48,21 @@ import { resilienceFigures, resilienceParts } from './resilience/resilience-figu
  *     const { pages, isEqual } = await compare({ quick: true })
  */
 export async function compare(options: CompareOptions = {}): Promise<Comparison> {
+  validateOptions('compare', options, {
+    systems: true,
+    quick: true,
+    seed: true,
+    participants: true,
+    maxStates: true,
+    assumptions: true,
+    incidents: true,
+    progress: true,
+    frontPage: true,
+    elsewhere: true,
+    doneElsewhere: true,
+    explorer: true,
+    early: true,
+  });
   if (options.frontPage !== true) return compareSystems(options);
   if (options.systems !== undefined)
     throw new UserMistake('the front page is about all systems; leave out `systems`');

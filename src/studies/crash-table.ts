@@ -4,6 +4,7 @@
  */
 
 import { suggestion, UserMistake } from '../model/data/errors.ts';
+import { validateOptions } from '../model/data/fields.ts';
 import type { NodeId } from '../model/machine/effects.ts';
 import type { CrashFault, CrashPoint } from '../model/situation/faults.ts';
 import type { AnySystem } from '../model/system/system.ts';
@@ -63,6 +64,16 @@ export function* crashRows(
   system: AnySystem,
   options: CrashTableOptions,
 ): Generator<{ readonly row: CrashRow; readonly of: number }> {
+  validateOptions('crashTable', options, {
+    seed: true,
+    node: true,
+    parameters: true,
+    scenario: true,
+    operations: true,
+    workload: true,
+    horizonMs: true,
+    forMs: true,
+  });
   const { seed, node: wanted = 'all', parameters, scenario, forMs = 500 } = options;
   const { operations, workload, horizonMs } = options;
   const common: RunOptions = {

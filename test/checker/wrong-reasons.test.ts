@@ -161,7 +161,7 @@ describe('a name that leaves nothing to ask', () => {
     [
       'an option of fuzz',
       () => fuzz(payment(), { run: 5 } as never),
-      /options of fuzz .*"run"; did you mean "runs"/,
+      /fuzz: unknown option "run"; did you mean "runs"/,
     ],
     [
       'an option of schedules',

@@ -9,6 +9,8 @@ import type { Scenario } from '../../src/model/situation/scenario.ts';
 import type { Observer, Ratio, Span, System, Variation } from '../../src/model/system/system.ts';
 import { known as ofSystems } from '../../src/model/system/system-rules.ts';
 import type { StateSymmetry, TransitionSystem } from '../../src/model/system/transition-system.ts';
+import type { RuleOptions, WatchOptions } from '../../src/monitoring/index.ts';
+import { ruleOptions, watchOptions } from '../../src/monitoring/known-options.ts';
 
 export const processes = ofProcesses satisfies {
   readonly process: FieldsOf<Process>;
@@ -29,3 +31,6 @@ export const systems = ofSystems satisfies {
 };
 
 export const generators = ofGenerators satisfies FieldsOf<FuzzOptions>;
+
+export const rules = ruleOptions satisfies FieldsOf<RuleOptions>;
+export const watching = watchOptions satisfies FieldsOf<WatchOptions>;

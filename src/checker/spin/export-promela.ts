@@ -3,13 +3,16 @@
  * opinion. What the machines do is in the model as finite tables, computed once by XState; the network,
  * the faults, the timing and the interleaving are in it as code, and the search is Spin's.
  */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import { initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { AnyTransitionSystem } from '../../model/system/transition-system.ts';
 import type { View } from '../../model/system/view.ts';
+import { checkOptionFields } from '../check-contract.ts';
 import { questionOf } from '../question.ts';
 import { DecisionTree } from '../states/answers.ts';
 import type { Cursor } from '../states/questions.ts';
@@ -44,6 +47,8 @@ export function exportPromela(
   system: AnySystem | AnyTransitionSystem,
   options: PromelaOptions = {},
 ): PromelaModel | undefined {
+  // Callers pass the options of the check that Spin is to confirm.
+  validateOptions('exportPromela', options, checkOptionFields);
   return system.kind === 'transition-system'
     ? exportGraph(system, options)
     : exportSystem(system, options);

@@ -42,7 +42,11 @@ export async function fuzzCommand(typed: string, given: FuzzArguments, io: Io): 
     for (const violation of result.violations) {
       const runFile = withOrigin(violation.runFile, named);
       const file = await keepRunFile(out, `${system.name} ${violation.property}`, runFile, io);
-      kept.push({ ...violation, file, story: story(replay(system, violation.runFile), io) });
+      kept.push({
+        ...violation,
+        file,
+        story: story(replay(system, violation.runFile), { width: io.width }),
+      });
     }
     const command = commandOf(named, given, io);
     io.out(

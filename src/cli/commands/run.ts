@@ -167,7 +167,7 @@ async function oneRun(
           command,
           settings,
           trace,
-          told: given.story === true ? story(done, io) : undefined,
+          told: given.story === true ? story(done, { width: io.width }) : undefined,
         },
         io,
       ) +

@@ -1,5 +1,7 @@
 /** Reads a recorded history. The first line tells the format. */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import { readElements } from './edn.ts';
 import { type History, operationsOf } from './events.ts';
 import { readJsonMaps } from './json-maps.ts';
@@ -27,8 +29,10 @@ export interface ReadOptions {
 export function readHistory(
   text: string,
   source = 'the history',
-  { keyed }: ReadOptions = {},
+  options: ReadOptions = {},
 ): History {
+  validateOptions('readHistory', options, { keyed: true });
+  const { keyed } = options;
   const format = formatOf(text, source);
   const maps =
     format === 'edn'

@@ -1,4 +1,5 @@
 /** Writes a history in Jepsen's format, so that knossos, elle and porcupine can check it too. */
+import { validateOptions } from '../../model/data/fields.ts';
 import { canonical, type PlainData } from '../../model/data/plain-data.ts';
 import type { Operation } from '../operation.ts';
 import { preconditionFailed } from './events.ts';
@@ -23,6 +24,7 @@ export interface WriteOptions {
  * returned is an `:info` at the end.
  */
 export function writeHistory(operations: readonly Operation[], options: WriteOptions = {}): string {
+  validateOptions('writeHistory', options, { format: true });
   const { format = 'jepsen' } = options;
   return entriesOf(operations)
     .map(({ map, beside, time }, index) => {

@@ -1,4 +1,5 @@
 /** The register with compare-and-set, which etcd, ZooKeeper and Consul offer for each key. */
+import { validateOptions } from '../../model/data/fields.ts';
 import { canonical, type PlainData } from '../../model/data/plain-data.ts';
 import { type Model, refuseUnknown } from '../model.ts';
 import type { Operation } from '../operation.ts';
@@ -18,6 +19,7 @@ export interface RegisterOptions {
  * says that the register did not hold the expected value.
  */
 export function registerModel(options: RegisterOptions = {}): Model<PlainData> {
+  validateOptions('registerModel', options, { initial: true, nilIsUnknown: true });
   const { initial = null, nilIsUnknown = false } = options;
   return {
     name: 'register',

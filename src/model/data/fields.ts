@@ -1,6 +1,6 @@
 /**
- * Objects that users write: systems, processes, options. A field that nothing reads is a misspelt one, so it
- * is refused by name. The compiler sees it only in a literal that nobody has cast.
+ * Validation of the objects that users write: systems, processes, options. An unknown key is usually a typo, and
+ * ignoring it can change a verdict. The command does not type-check modules, so it is rejected at run time.
  */
 import { suggestion, UserMistake } from './errors.ts';
 
@@ -10,13 +10,33 @@ type KeysOf<T> = T extends unknown ? keyof T : never;
 export type FieldsOf<T> = { readonly [K in KeysOf<T>]-?: true };
 
 /**
- * Throws a {@link UserMistake} for what is no object, and for a field that is not among the known ones.
- * `what` begins the sentence: `system "payment"`, `the network of "payment"`.
+ * Validates the options of a public function: an object without unknown keys. The compiler checks that `known`
+ * lists every key of the type. `owner` starts the message; `path` locates a nested object, as in `sheds.`.
  */
+export function validateOptions<T extends object>(
+  owner: string,
+  given: T,
+  known: FieldsOf<NoInfer<T>>,
+  path = '',
+): void {
+  const what = `${owner}: ${path === '' ? 'options' : path.slice(0, -1)}`;
+  validateKeys(given, known, what, (key) => `${owner}: unknown option "${path}${key}"`);
+}
+
+/** The same for a definition. `what` starts the message: `system "payment"`, `the network of "payment"`. */
 export function refuseUnknownFields(
   given: unknown,
   known: Readonly<Record<string, true>>,
   what: string,
+): void {
+  validateKeys(given, known, what, (key) => `${what} has no field "${key}"`);
+}
+
+function validateKeys(
+  given: unknown,
+  known: object,
+  what: string,
+  describeUnknown: (key: string) => string,
 ): void {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw new UserMistake(
@@ -24,7 +44,7 @@ export function refuseUnknownFields(
     );
   for (const key of Object.keys(given))
     if (!Object.hasOwn(known, key))
-      throw new UserMistake(`${what} has no field "${key}"${suggestion(key, Object.keys(known))}`);
+      throw new UserMistake(`${describeUnknown(key)}${suggestion(key, Object.keys(known))}`);
 }
 
 /** A list that may be left out, or a {@link UserMistake}. `what` begins the sentence: `the faults`. */

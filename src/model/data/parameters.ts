@@ -1,5 +1,7 @@
 /** Parameters of a system: what `--set` changes, with the legal range, so that a wrong value is told. */
+
 import { suggestion, UserMistake } from './errors.ts';
+import { validateOptions } from './fields.ts';
 
 /** A parameter with its legal values. A bare number, text or boolean is a parameter without a range. */
 export interface Parameter<T extends ParameterValue = ParameterValue> {
@@ -33,6 +35,7 @@ export function integer(
   value: number,
   range: { readonly min?: number; readonly max?: number; readonly description?: string } = {},
 ): Parameter<number> {
+  validateOptions('integer', range, { min: true, max: true, description: true });
   return { kind: 'parameter', default: value, ...range };
 }
 

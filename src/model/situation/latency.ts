@@ -5,6 +5,7 @@
 
 import type { Distribution } from '../data/distribution.ts';
 import { suggestion, UserMistake } from '../data/errors.ts';
+import { validateOptions } from '../data/fields.ts';
 import type { NodeId } from '../machine/effects.ts';
 import type { RegionTable } from './region-table.ts';
 import { awsRegions } from './regions-aws.ts';
@@ -60,6 +61,7 @@ export function regions(
   places: Readonly<Record<NodeId, string>>,
   options: { readonly otherwise?: string; readonly scatter?: boolean } = {},
 ): RegionalLatency {
+  validateOptions('regions', options, { otherwise: true, scatter: true });
   const { otherwise, scatter = true } = options;
   const latency: RegionalLatency = { kind: 'regions', places: { ...places }, scatter };
   const placed = otherwise === undefined ? latency : { ...latency, otherwise };

@@ -2,8 +2,10 @@
  * A monitor: a process that asks the exporters of other nodes for their metrics, evaluates alert rules on the answers,
  * and tells others which alerts fire. An answer that is lost or late counts as none: then the node's `up` is 0.
  */
+
 import { assign, enqueueActions, setup } from 'xstate';
 import { constant } from '../../model/data/distribution.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import {
   type Address,
   type Effect,
@@ -12,6 +14,7 @@ import {
   send,
 } from '../../model/machine/effects.ts';
 import { defineProcess } from '../../model/machine/process.ts';
+import { ruleOptions } from '../known-options.ts';
 import { RuleEvaluator, type RuleMemory, type RuleOptions } from '../rules/evaluate-rules.ts';
 import type { RuleGroup } from '../rules/rule-file.ts';
 import { addScrape, type Metric } from '../scrape/add-scrape.ts';
@@ -62,6 +65,14 @@ type Event = { readonly now: number } & (Received<Scraped> | { readonly type: 'x
  *     defineMonitor({ nodes: ['shop'], rules: readRules(text, 'rules.yml'), receivers: { Down: ['pager'] } })
  */
 export function defineMonitor(options: MonitorOptions) {
+  validateOptions('defineMonitor', options, {
+    ...ruleOptions,
+    nodes: true,
+    rules: true,
+    everyMs: true,
+    timeoutMs: true,
+    receivers: true,
+  });
   const { nodes, everyMs = 15_000, receivers = {} } = options;
   const { timeoutMs = Math.min(10_000, (everyMs * 2) / 3) } = options;
   const nodeOf = ({ from }: Received<Scraped>): string | undefined =>
@@ -135,13 +146,13 @@ export function defineMonitor(options: MonitorOptions) {
 /** The samples of the scrape are added to the series, and the rules are evaluated on them. */
 function evaluated(
   { atMs, answers, series, memory, written: before }: MonitorContext,
-  options: MonitorOptions,
+  { nodes, rules, timeoutMs: _, receivers: __, ...options }: MonitorOptions,
 ): Pick<MonitorContext, 'series' | 'written' | 'memory' | 'firing'> {
   const store = storeOf(series);
   const written: Record<string, readonly Labels[]> = {};
-  for (const node of options.nodes)
+  for (const node of nodes)
     written[node] = addScrape(store, atMs, targetLabels(node), answers[node], before[node] ?? []);
-  const evaluator = new RuleEvaluator(options.rules, store, options, memory ?? undefined);
+  const evaluator = new RuleEvaluator(rules, store, options, memory ?? undefined);
   evaluator.evaluateAt(atMs);
   const firing = evaluator.alerts().filter(({ state }) => state === 'firing');
   return {

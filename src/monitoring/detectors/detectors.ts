@@ -1,14 +1,20 @@
 /** The detectors by name. Each takes one value after the other and says whether it is unusual. */
+
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import { type BaselineOptions, type Judgement, standardised } from './baseline.ts';
 import { type SeasonOptions, seasonal } from './seasonal.ts';
 
 export type Detector = (value: number) => Judgement;
 
+const baselineOptions = { warmUp: true, known: true, leastDeviation: true } as const;
+
 const judged = (isAlarm: boolean): Judgement => (isAlarm ? 'alarm' : 'normal');
 
 /** Applies a detector of standardised values once the baseline is known. */
 function onBaseline(options: BaselineOptions, of: (deviations: number) => boolean): Detector {
+  if (options.known !== undefined)
+    validateOptions('detector', options.known, { mean: true, deviation: true }, 'known.');
   const standard = standardised(options);
   return (value) => {
     const deviations = standard(value);
@@ -18,6 +24,7 @@ function onBaseline(options: BaselineOptions, of: (deviations: number) => boolea
 
 /** A value more than `limit` standard deviations from the mean. Default 4. */
 export function zScore(options: BaselineOptions & { readonly limit?: number } = {}): Detector {
+  validateOptions('zScore', options, { ...baselineOptions, limit: true });
   const { limit = 4 } = options;
   return onBaseline(options, (value) => Math.abs(value) > limit);
 }
@@ -29,6 +36,7 @@ export function zScore(options: BaselineOptions & { readonly limit?: number } = 
 export function ewma(
   options: BaselineOptions & { readonly lambda?: number; readonly limit?: number } = {},
 ): Detector {
+  validateOptions('ewma', options, { ...baselineOptions, lambda: true, limit: true });
   const { lambda = 0.2, limit = 2.962 } = options;
   const deviation = Math.sqrt(lambda / (2 - lambda));
   let mean = 0;
@@ -45,6 +53,7 @@ export function ewma(
 export function cusum(
   options: BaselineOptions & { readonly k?: number; readonly h?: number } = {},
 ): Detector {
+  validateOptions('cusum', options, { ...baselineOptions, k: true, h: true });
   const { k = 0.5, h = 5 } = options;
   let above = 0;
   let below = 0;
@@ -65,6 +74,7 @@ export function cusum(
 export function pageHinkley(
   options: BaselineOptions & { readonly tolerance?: number; readonly limit?: number } = {},
 ): Detector {
+  validateOptions('pageHinkley', options, { ...baselineOptions, tolerance: true, limit: true });
   const { tolerance = 0.5, limit = 10 } = options;
   let sum = 0;
   let lowest = 0;

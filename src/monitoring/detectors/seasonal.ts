@@ -2,6 +2,7 @@
  * Holt and Winters: the next value is predicted from level, trend and season. A value far from its prediction, in terms
  * of the usual error, is an anomaly. It suits load that has a daily form.
  */
+import { validateOptions } from '../../model/data/fields.ts';
 import type { Judgement } from './baseline.ts';
 
 export interface SeasonOptions {
@@ -16,6 +17,13 @@ export interface SeasonOptions {
 }
 
 export function seasonal(options: SeasonOptions): (value: number) => Judgement {
+  validateOptions('holt-winters', options, {
+    period: true,
+    level: true,
+    trend: true,
+    season: true,
+    limit: true,
+  });
   const { period = 1, limit = 5 } = options;
   const { level: alpha = 0.3, trend: beta = 0.05, season: gamma = 0.2 } = options;
   const first: number[] = [];

@@ -1,5 +1,7 @@
 /** Puts the values of an expression before each detector. */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateWatchOptions } from '../known-options.ts';
 import { type EvaluationOptions, evaluate } from '../promql/evaluate.ts';
 import { parseExpression } from '../promql/parse.ts';
 import type { SeriesSource } from '../series.ts';
@@ -21,6 +23,7 @@ export function watchDetectors(
   endMs: number,
   options: EvaluationOptions = {},
 ): readonly AnomalyPeriod[] {
+  validateWatchOptions('watchDetectors', options);
   const parsed = parseExpression(expression);
   const values: (readonly [atMs: number, value: number])[] = [];
   for (let atMs = 0; atMs <= endMs; atMs += everyMs) {

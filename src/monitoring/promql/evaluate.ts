@@ -1,5 +1,7 @@
 /** Evaluates a PromQL expression at one time: a pure function of the expression, the series and the time. */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateWatchOptions } from '../known-options.ts';
 import { describeLabels, labelsKey, type Series, type SeriesSource } from '../series.ts';
 import { aggregate } from './aggregate.ts';
 import type { Expression, Selector, Shift } from './expression.ts';
@@ -34,6 +36,7 @@ export function evaluate(
   atMs: number,
   options: EvaluationOptions = {},
 ): Value {
+  validateWatchOptions('evaluate', options);
   const { lookbackMs = 300_000, stepMs = 60_000, version = 2 } = options;
   const parsed = typeof expression === 'string' ? parseExpression(expression) : expression;
   return new Evaluation(source, { lookbackMs, stepMs, version }).at(parsed, atMs);

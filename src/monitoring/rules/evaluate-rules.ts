@@ -1,5 +1,7 @@
 /** Evaluates rule groups again and again, as Prometheus does: recording rules make series, alert rules make alerts. */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateWatchOptions } from '../known-options.ts';
 import { type EvaluationOptions, evaluate } from '../promql/evaluate.ts';
 import type { Sample } from '../promql/value.ts';
 import { withoutName } from '../promql/value.ts';
@@ -77,6 +79,7 @@ export class RuleEvaluator {
     options: RuleOptions = {},
     memory?: RuleMemory,
   ) {
+    validateWatchOptions('RuleEvaluator', options);
     this.#groups = groups;
     this.#store = store;
     this.#options = options;

@@ -2,9 +2,11 @@
  * What a monitor would see of a run: at each scrape interval it reads the counters of every node. Nothing of the run
  * changes. A node that is down or paused is not read, and a crash sets its counters back to zero.
  */
+
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { RunListener } from '../../simulator/options.ts';
+import { validateWatchOptions } from '../known-options.ts';
 import { type Labels, metricName, type SeriesStore } from '../series.ts';
 import { addScrape, type Metric } from './add-scrape.ts';
 import { defaultBuckets, meaningOf, requestEnded, targetLabels } from './counted-marks.ts';
@@ -38,6 +40,7 @@ export class Scraper implements RunListener {
   #nextUs: number;
 
   constructor(nodes: readonly NodeId[], store: SeriesStore, options: ScrapeOptions = {}) {
+    validateWatchOptions('Scraper', options);
     const { everyMs = 15_000, buckets = defaultBuckets } = options;
     this.#store = store;
     this.#everyUs = everyMs * 1000;

@@ -9,8 +9,10 @@
  *
  * Nobody keeps a decision. It follows from what the composition has heard, and an orchestrator has that in its log.
  */
+
 import { constant, type Distribution } from '../../model/data/distribution.ts';
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { Phase } from '../services/phases.ts';
 import {
   attempt,
@@ -119,10 +121,9 @@ const protocols: Readonly<
  *
  *     atomic([task('stock'), task('payments')], { spans: '2pc', last: task('shipping') })
  */
-export function atomic(
-  parts: readonly Task[],
-  { spans = '2pc', last, within = constant(1000) }: AtomicOptions = {},
-): Sequence {
+export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Sequence {
+  validateOptions('atomic', options, { spans: true, last: true, within: true });
+  const { spans = '2pc', last, within = constant(1000) } = options;
   const all = last === undefined ? parts : [...parts, last];
   const isList = Array.isArray(parts) && parts.length > 0;
   for (const one of isList ? all : [parts])

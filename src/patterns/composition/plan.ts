@@ -6,8 +6,10 @@
  * race and a forEach each take a copy. All of it is plain data. The meaning of each construct is in
  * docs/semantics.md, section 16.3.
  */
+
 import type { Distribution } from '../../model/data/distribution.ts';
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { Phase } from '../services/phases.ts';
 
 /** What a composition fails with: the name of an error, or those of all branches of a race. */
@@ -257,8 +259,10 @@ export function choice<T>(
 export function loop<T>(
   guard: (data: T, rounds: number) => boolean,
   body: Composition,
-  { atMost }: { readonly atMost: number },
+  options: { readonly atMost: number },
 ): Loop {
+  validateOptions('loop', options, { atMost: true });
+  const { atMost } = options;
   legalFunction(guard, 'the guard of a loop');
   if (!(Number.isSafeInteger(atMost) && atMost >= 0))
     throw new UserMistake(
@@ -274,8 +278,10 @@ export function loop<T>(
 export function forEach<T>(
   items: (data: T) => readonly unknown[],
   body: Composition,
-  { concurrency = 0 }: { readonly concurrency?: number } = {},
+  options: { readonly concurrency?: number } = {},
 ): ForEach {
+  validateOptions('forEach', options, { concurrency: true });
+  const { concurrency = 0 } = options;
   legalFunction(items, 'the items of a forEach');
   if (!(Number.isSafeInteger(concurrency) && concurrency >= 0))
     throw new UserMistake(

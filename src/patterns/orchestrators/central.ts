@@ -1,6 +1,8 @@
 /** The central orchestrator: one node that runs any number of workflows, and finishes them after a crash. */
+
 import { constant, type Distribution, validDistribution } from '../../model/data/distribution.ts';
-import { UserMistake } from '../../model/data/errors.ts';
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { type FieldsOf, givenList, validateOptions } from '../../model/data/fields.ts';
 import { type Address, type NodeId, send } from '../../model/machine/effects.ts';
 import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
 import { compile, familiesOf, familyOf } from '../composition/compile.ts';
@@ -39,6 +41,16 @@ export interface OrchestratorOptions {
   readonly deploys?: readonly (Deploy | OperatorAct)[];
 }
 
+const knownOptions: FieldsOf<OrchestratorOptions> = {
+  id: true,
+  again: true,
+  suspects: true,
+  replay: true,
+  remembers: true,
+  compactAfter: true,
+  deploys: true,
+};
+
 /** A workflow, or its releases, the first of which is in use until another is deployed. */
 export type Releases = Composition | readonly Composition[];
 
@@ -52,6 +64,25 @@ const toTheDesk = (desk: Address): Directory => ({
   cancel: (_, key) => send<GiveUp>(desk, { type: 'GIVE_UP', key }),
 });
 
+const operationFields: { readonly [O in Deploy | OperatorAct as O['type']]: FieldsOf<O> } = {
+  DEPLOY: { type: true, release: true },
+  CANCEL_WORKFLOW: { type: true, workflow: true, key: true },
+  RETRY_STEP: { type: true, step: true },
+  SKIP_STEP: { type: true, step: true, output: true },
+  LIST_WORKFLOWS: { type: true },
+};
+
+function validateDeploys(owner: string, deploys: OrchestratorOptions['deploys']): void {
+  for (const [index, operation] of givenList(deploys, `${owner}: deploys`).entries()) {
+    const { type } = operation;
+    if (!Object.hasOwn(operationFields, type))
+      throw new UserMistake(
+        `${owner}: deploys[${index}] has the unknown type ${JSON.stringify(type)}${suggestion(type, Object.keys(operationFields))}`,
+      );
+    validateOptions<object>(owner, operation, operationFields[type], `deploys[${index}].`);
+  }
+}
+
 /** What runs workflows on any node: families, and the names under which the desk starts them. */
 export function workflowEngine(
   workflows: Readonly<Record<string, Releases>>,
@@ -60,6 +91,7 @@ export function workflowEngine(
   deskAddress: Address,
 ) {
   const { id = 'orchestrator', again = constant(200), replay = constant(1), suspects } = options;
+  validateDeploys(`orchestrator ${id}`, options.deploys);
   validDistribution(again, `orchestrator ${id}: again`);
   validDistribution(replay, `orchestrator ${id}: replay`);
   if (options.remembers !== undefined)
@@ -99,6 +131,7 @@ export function defineOrchestrator(
   directory: Directory,
   options: OrchestratorOptions = {},
 ): Node {
+  validateOptions('defineOrchestrator', options, knownOptions);
   const { known, replay, families } = workflowEngine(workflows, directory, options, 'desk');
   const { id = 'orchestrator', deploys, remembers, compactAfter = 1000 } = options;
   if (!(Number.isSafeInteger(compactAfter) && compactAfter >= 1))
@@ -133,6 +166,7 @@ export function withOrchestrator<TService extends string, TId extends string>(
   workflows: Readonly<Record<TId, Releases>>,
   options: OrchestratorOptions = {},
 ): Services<TService | TId> {
+  validateOptions('withOrchestrator', options, knownOptions);
   const { id = 'orchestrator' } = options;
   if ((services.ids as readonly string[]).includes(id))
     throw new UserMistake(

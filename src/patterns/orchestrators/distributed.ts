@@ -1,5 +1,7 @@
 /** Several orchestrators that agree on each event of a workflow: when one dies, the next one goes on. */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { send } from '../../model/machine/effects.ts';
 import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
@@ -69,6 +71,19 @@ export function withOrchestrators<TService extends string, TId extends string>(
   workflows: Readonly<Record<TId, Releases>>,
   options: OrchestratorsOptions = {},
 ): Services<TService | TId> {
+  validateOptions('withOrchestrators', options, {
+    coordination: true,
+    orchestrators: true,
+    deploys: true,
+    again: true,
+    replay: true,
+    electionMinMs: true,
+    electionMaxMs: true,
+    heartbeatMs: true,
+    detector: true,
+    phi: true,
+    epochs: true,
+  });
   const { coordination = 'raft', orchestrators = 3 } = options;
   if (!Object.hasOwn(coordinationsOfOrchestrators, coordination))
     throw new UserMistake(

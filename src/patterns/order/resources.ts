@@ -2,8 +2,10 @@
  * Resources: services whose units can be taken and given back, or held under a lock until the outcome is known. They are
  * what an atomic step spans. Behind the desk of each is the service of the order flow.
  */
+
 import { emit, setup } from 'xstate';
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import { type Effect, type Received, send } from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
 import { attemptOf, type Call, type Probe, type ServiceMessage } from '../services/messages.ts';
@@ -93,6 +95,7 @@ function resourceDesk(id: string, { row, refuses }: ResourceOptions) {
 }
 
 function defineResource(id: string, options: ResourceOptions): Node {
+  validateOptions(`resource ${id}`, options, { units: true, row: true, refuses: true });
   const { units = 1 } = options;
   if (!(Number.isSafeInteger(units) && units >= 1))
     throw new UserMistake(

@@ -1,6 +1,7 @@
 /** The policies of a node in their order: a call passes each of them, the outermost first. */
 
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import { type Send, send } from '../../model/machine/effects.ts';
 import {
   defineNode,
@@ -9,7 +10,7 @@ import {
   type Node,
   type Process,
 } from '../../model/machine/process.ts';
-import { clientMachine, type Request } from '../services/client.ts';
+import { clientMachine, type Request, validateRequests } from '../services/client.ts';
 import type { Call, Cancel, Probe } from '../services/messages.ts';
 import type { Services } from '../services/services.ts';
 import type { Place, Policy } from './policy.ts';
@@ -83,6 +84,8 @@ export function defineCaller(
   services: Services<string>,
   options: { readonly policies: readonly Policy[]; readonly operations?: readonly Request[] },
 ): Node {
+  validateOptions('defineCaller', options, { policies: true, operations: true });
+  validateRequests('defineCaller', options.operations);
   const { processes, families, call, cancel } = guarded(services, options.policies);
   const client = defineProcess({
     machine: clientMachine({ ...services, call, cancel }),

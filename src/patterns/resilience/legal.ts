@@ -1,6 +1,8 @@
 /** Checks of the options of policies; each mistake is one sentence. */
+
 import { type Distribution, validDistribution } from '../../model/data/distribution.ts';
-import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 
 /** The checks for the options of one policy, whose name stands in the messages. */
 export function legal(policy: string) {
@@ -12,12 +14,7 @@ export function legal(policy: string) {
     bad,
     /** An option with an unknown name would have no effect. */
     names(given: object, known: readonly string[], where = ''): void {
-      if (typeof given !== 'object' || given === null) bad(where || 'options', given, 'an object');
-      for (const name of Object.keys(given))
-        if (!known.includes(name))
-          throw new UserMistake(
-            `${policy}: there is no option ${JSON.stringify(`${where}${name}`)}${suggestion(name, known)}`,
-          );
+      validateOptions(policy, given, Object.fromEntries(known.map((name) => [name, true])), where);
     },
     whole(name: string, value: number, least: number): void {
       if (!(Number.isSafeInteger(value) && value >= least))

@@ -2,7 +2,9 @@
  * A client of services. It sends each operation as a call whose key is the operation's `call`, and marks the end
  * of the call. It keeps no state, so any number of calls can be open.
  */
+
 import { emit, setup } from 'xstate';
+import { type FieldsOf, givenList, validateOptions } from '../../model/data/fields.ts';
 import { type Effect, mark, type Received } from '../../model/machine/effects.ts';
 import { defineProcess } from '../../model/machine/process.ts';
 import type { Failed, Reply, ServiceMessage } from './messages.ts';
@@ -14,6 +16,14 @@ export interface Request {
   readonly service: string;
   readonly call: string;
   readonly input?: unknown;
+}
+
+const requestFields: FieldsOf<Request> = { type: true, service: true, call: true, input: true };
+
+/** Rejects a default operation with an unknown field. */
+export function validateRequests(owner: string, requests: readonly Request[] | undefined): void {
+  for (const [index, request] of givenList(requests, `${owner}: operations`).entries())
+    validateOptions(owner, request, requestFields, `operations[${index}].`);
 }
 
 export function clientMachine(services: Services<string>) {
@@ -48,5 +58,6 @@ export function clientMachine(services: Services<string>) {
 
 /** A client with its default operations. */
 export function defineClient(services: Services<string>, operations: readonly Request[] = []) {
+  validateRequests('defineClient', operations);
   return defineProcess({ machine: clientMachine(services), operations });
 }

@@ -1,6 +1,8 @@
 /** Options of a service: their defaults, and the check that they are legal. */
+
 import { constant, type Distribution, validDistribution } from '../../model/data/distribution.ts';
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 
 /** The result of an attempt, where a script gives it. `silent`: the effect happens and no answer is sent. */
 export type Scripted = 'reply' | 'fail' | 'silent';
@@ -57,6 +59,22 @@ type Optional = 'waitsAtMost' | 'script' | 'breakdowns' | 'priority' | 'sheds';
 
 /** Throws a {@link UserMistake} for an option that is not legal. */
 export function fullOptions(id: string, options: ServiceOptions): FullOptions {
+  const owner = `service ${id}`;
+  validateOptions(owner, options, {
+    time: true,
+    concurrency: true,
+    queue: true,
+    discipline: true,
+    waitsAtMost: true,
+    priority: true,
+    sheds: true,
+    errorRate: true,
+    refuses: true,
+    script: true,
+    answer: true,
+    effects: true,
+    breakdowns: true,
+  });
   const full: FullOptions = {
     ...options,
     time: options.time ?? constant(0),
@@ -94,6 +112,7 @@ export function fullOptions(id: string, options: ServiceOptions): FullOptions {
   if (full.priority !== undefined && typeof full.priority !== 'function')
     bad('priority', full.priority, 'a function from an input to a number');
   if (full.sheds !== undefined) {
+    validateOptions(owner, full.sheds, { interval: true, target: true }, 'sheds.');
     validDistribution(full.sheds.interval, `service ${id}: sheds.interval`);
     validDistribution(full.sheds.target, `service ${id}: sheds.target`);
     if (full.waitsAtMost !== undefined)
@@ -102,6 +121,7 @@ export function fullOptions(id: string, options: ServiceOptions): FullOptions {
       );
   }
   if (full.breakdowns !== undefined) {
+    validateOptions(owner, full.breakdowns, { after: true, repair: true }, 'breakdowns.');
     validDistribution(full.breakdowns.after, `service ${id}: breakdowns.after`);
     validDistribution(full.breakdowns.repair, `service ${id}: breakdowns.repair`);
   }

@@ -2,6 +2,7 @@
  * A run as the text of a Mermaid sequence diagram. Arrows stand where messages arrive or are lost; notes
  * tell the other effects.
  */
+import { validateOptions } from '../../model/data/fields.ts';
 import { listed } from '../../model/data/listed.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
@@ -22,7 +23,9 @@ export interface MermaidOptions {
  *
  *     mermaid(run(system, { seed: 1, trace: true }))
  */
-export function mermaid(source: Told, { decisions = 200 }: MermaidOptions = {}): string {
+export function mermaid(source: Told, options: MermaidOptions = {}): string {
+  validateOptions('mermaid', options, { decisions: true });
+  const { decisions = 200 } = options;
   refuseWithoutTrace(source);
   const { trace, start, end } = source;
   const nodes = [...new Set(end.all.map(({ node }) => node))];

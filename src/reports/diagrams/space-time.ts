@@ -2,6 +2,7 @@
  * Space-time diagrams as standalone SVG: a lane for each node, time downwards, arrows for messages (Lamport
  * 1978).
  */
+import { validateOptions } from '../../model/data/fields.ts';
 import { brokenInto, element, escaped, textWidth } from '../page/markup.ts';
 import { colour, type Hue, hues, paletteCss } from '../page/palette.ts';
 import type { Told } from '../story/story.ts';
@@ -39,6 +40,7 @@ type HueOf = (state: string | undefined) => Hue;
  *     spaceTimeSvg(run(system, { seed: 1, scenario: 'coordinator-crash', trace: true }))
  */
 export function spaceTimeSvg(source: Told, options: SpaceTimeOptions = {}): string {
+  validateOptions('spaceTimeSvg', options, { title: true, hues: true, rows: true });
   const picture = pictureOf(source, options.rows ?? 40);
   const name = `Space-time diagram of ${source.system}`;
   return drawnPicture(picture, layoutOf(picture, options.title), { name, ...options });

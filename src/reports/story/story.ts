@@ -1,5 +1,7 @@
 /** Stories: a trace told in sentences for people, one paragraph per moment. */
+
 import { UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { Executed } from '../../model/node/node.ts';
 import { isActing } from '../../model/relation/decision.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
@@ -65,7 +67,9 @@ export interface StoryOptions {
  *
  *     story(run(system, { seed: 1, scenario: 'coordinator-crash', trace: true }))
  */
-export function story(source: Told, { width = 100, lines: most }: StoryOptions = {}): string {
+export function story(source: Told, options: StoryOptions = {}): string {
+  validateOptions('story', options, { width: true, lines: true });
+  const { width = 100, lines: most } = options;
   const { opening, paragraphs, ending } = telling(source);
   const margin = Math.max(6, ...paragraphs.map(({ when }) => when.length)) + 2;
   const wrapped = wrappingAt(width);

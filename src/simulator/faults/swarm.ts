@@ -3,12 +3,15 @@
  * kinds of faults are absent, so that single faults are tested as well as many together. A profile has a phase with
  * faults, then heals the system, then leaves time to recover.
  */
+
 import { Digest } from '../../model/data/digest.ts';
 import type { Distribution } from '../../model/data/distribution.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { Fault, Schedule, Span } from '../../model/situation/faults.ts';
 import type { LinkRule } from '../../model/situation/latency.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem, GivenParameters } from '../../model/system/system.ts';
+import { runOptionFields } from '../options.ts';
 import { recoveryMs } from '../quiet-time.ts';
 import { createStreams, legalSeed, type Seed } from '../random.ts';
 import { situationOf } from '../run-settings.ts';
@@ -53,6 +56,8 @@ export function swarm(
   seed: Seed,
   options: { readonly parameters?: object; readonly scenario?: string } = {},
 ): Profile {
+  // Callers pass the options of the run that the profile is for.
+  validateOptions<object>('swarm', options, runOptionFields);
   return profileOf(situationOf(system, options).instance, seed);
 }
 

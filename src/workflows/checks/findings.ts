@@ -1,5 +1,7 @@
 /** What is wrong with a workflow: each finding with its shortest story. */
+
 import { check } from '../../checker/check.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { JsonObject } from '../data/json.ts';
 import {
   isDistributed,
@@ -31,8 +33,17 @@ import { type Undoing, undoingOf, waysOf } from './undo.ts';
 /** Looks at every way that the workflow can take with services that succeed, fail, time out or never answer. */
 export function workflowFindings(
   definition: MachineDefinition,
-  { undoing: given, maxStates = 200_000 }: WorkflowQuestion = {},
+  options: WorkflowQuestion = {},
 ): WorkflowAnswer {
+  validateOptions('workflowFindings', options, {
+    undoing: true,
+    maxStates: true,
+    compensations: true,
+    idempotent: true,
+    onProgress: true,
+    signal: true,
+  });
+  const { undoing: given, maxStates = 200_000 } = options;
   const undoing = undoingOf(definition, given);
   const { found, ...looked } = searched(definition, undoing, maxStates, { undoingFails: true });
   let { distinct, isComplete } = looked;

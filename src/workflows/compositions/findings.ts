@@ -2,8 +2,10 @@
  * Is a composition sound (van der Aalst 1997)? It must always be able to end, leave nothing under way, and have no dead
  * step. Each mistake comes with its shortest story.
  */
+
 import { check } from '../../checker/check.ts';
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { validateOptions } from '../../model/data/fields.ts';
 import { type Composition, ownErrors } from '../../patterns/composition/plan.ts';
 import { namedPairs } from '../checks/pairs.ts';
 import {
@@ -22,8 +24,17 @@ import { compositionModel, ownFailures, questions } from './model.ts';
  */
 export function compositionFindings(
   composition: Composition,
-  { undoing: given = new Map(), maxStates = 200_000 }: WorkflowQuestion = {},
+  options: WorkflowQuestion = {},
 ): WorkflowAnswer {
+  validateOptions('compositionFindings', options, {
+    undoing: true,
+    maxStates: true,
+    compensations: true,
+    idempotent: true,
+    onProgress: true,
+    signal: true,
+  });
+  const { undoing: given = new Map(), maxStates = 200_000 } = options;
   const steps = [...stepsOf(composition).keys()];
   for (const name of [...given].flat())
     if (!steps.includes(name))

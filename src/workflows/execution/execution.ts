@@ -1,5 +1,7 @@
 /** Executes a workflow definition in virtual time, with the history that Step Functions would write. */
+
 import seedrandom from 'seedrandom';
+import { validateOptions } from '../../model/data/fields.ts';
 import type { Chance } from '../data/intrinsics.ts';
 import { type Json, type JsonObject, runtimeError, type StateError } from '../data/json.ts';
 import type { MachineDefinition } from '../definition/types.ts';
@@ -37,6 +39,13 @@ const mostWithDistributed = 1_000_000;
 
 /** The same definition, input, services and seed give the same events. */
 export function execute(definition: MachineDefinition, options: ExecutionOptions): ExecutionResult {
+  validateOptions('execute', options, {
+    input: true,
+    services: true,
+    seed: true,
+    startMs: true,
+    name: true,
+  });
   const {
     input = {},
     services,

@@ -189,7 +189,7 @@ describe('a failover', () => {
     [{ targets: ['a'], maxShare: 50 }, 'maxShare is 50; it must be a number from 0 to 1'],
     [{ targets: ['a'], probes: { bad: 0 } }, 'probes.bad is 0'],
     [{ targets: ['a'], panic: 'fail' }, 'panic is "fail"; it must be "route" or "reject"'],
-    [{ target: ['a'] }, 'there is no option "target"; did you mean "targets"?'],
+    [{ target: ['a'] }, 'unknown option "target"; did you mean "targets"?'],
   ])('refuses %o', (options, sentence) => {
     expect(() => failover(options as never)).toThrow(sentence);
   });

@@ -213,11 +213,11 @@ describe('a fallback', () => {
     [{ give: { kind: 'computed', of: 3 } }, 'give.of is 3; it must be a function'],
     [{ give: { kind: 'cached' } }, 'give.maxAge is no distribution'],
     [{ give: { kind: 'cached', maxAge: null, size: 0 } }, 'give.size is 0'],
-    [{ give: { kind: 'cached', maxAge: null, ms: 0 } }, 'there is no option "give.ms"'],
+    [{ give: { kind: 'cached', maxAge: null, ms: 0 } }, 'unknown option "give.ms"'],
     [{ give: { kind: 'service', service: 'a', within: 5 } }, 'give.within is no distribution'],
     [{ give: { kind: 'value', value: 1 }, on: 'error' }, 'on is "error"'],
     [{ give: { kind: 'value', value: 1 }, onRejection: 1 }, 'onRejection is 1'],
-    [{ give: { kind: 'value', value: 1 }, when: 1 }, 'there is no option "when"'],
+    [{ give: { kind: 'value', value: 1 }, when: 1 }, 'unknown option "when"'],
   ])('refuses %o', (options, sentence) => {
     expect(() => fallback(options as never)).toThrow(sentence);
   });

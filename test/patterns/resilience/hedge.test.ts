@@ -188,7 +188,7 @@ describe('hedging', () => {
     [{ after: constant(1), calls: 'safe' }, 'calls is "safe"; it must be "idempotent", "all", or'],
     [{ after: constant(1), tells: 1 }, 'tells is 1'],
     [{ after: constant(1), budget: { kind: 'share', ratio: 2 } }, 'hedge: budget.ratio is 2'],
-    [{ delay: constant(1) }, 'there is no option "delay"'],
+    [{ delay: constant(1) }, 'unknown option "delay"'],
   ])('refuses %o', (options, sentence) => {
     expect(() => hedge(options as never)).toThrow(sentence);
   });

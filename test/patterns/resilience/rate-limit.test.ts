@@ -143,7 +143,7 @@ describe('a rate limit', () => {
     [{ every: constant(1), capacity: 0.5 }, 'capacity is 0.5'],
     [{ every: constant(1), queue: -1 }, 'queue is -1'],
     [{ every: constant(1), waitsAtMost: 5 }, 'waitsAtMost is no distribution'],
-    [{ perSecond: 5 }, 'there is no option "perSecond"'],
+    [{ perSecond: 5 }, 'unknown option "perSecond"'],
   ])('refuses %o', (options, sentence) => {
     expect(() => rateLimit(options as never)).toThrow(sentence);
   });

@@ -193,7 +193,7 @@ describe('a retry', () => {
   test.each([
     [{ attempts: 0 }, 'attempts is 0; it must be a whole number, 1 or more'],
     [{ attempts: 1.5 }, 'attempts is 1.5; it must be'],
-    [{ attempt: 2 }, 'there is no option "attempt"; did you mean "attempts"?'],
+    [{ attempt: 2 }, 'unknown option "attempt"; did you mean "attempts"?'],
     [{ on: 'full' }, 'on is "full"; it must be a list of errors, or a function'],
     [{ levels: 0 }, 'levels is 0'],
     [{ totalTime: 100 }, 'totalTime is no distribution'],

@@ -82,7 +82,7 @@ describe('a timeout', () => {
       'mode is "cancel"; it must be "abandon" or "cooperate"',
     ],
     [{ after: constant(1), tells: 1 }, 'tells is 1'],
-    [{ after: constant(1), ms: 1 }, 'there is no option "ms"'],
+    [{ after: constant(1), ms: 1 }, 'unknown option "ms"'],
   ])('refuses %o', (options, sentence) => {
     expect(() => timeout(options as never)).toThrow(sentence);
   });

@@ -1,0 +1,218 @@
+/** The exported functions: an example of the options of each one that takes any, and the names of the others. */
+import { createMachine } from 'xstate';
+import * as fuzzing from '../../src/fuzzing/index.ts';
+import * as histories from '../../src/histories/index.ts';
+import * as core from '../../src/index.ts';
+import * as monitoring from '../../src/monitoring/index.ts';
+import * as patterns from '../../src/patterns/index.ts';
+import * as statistics from '../../src/statistics/index.ts';
+import * as reports from '../../src/studies/index.ts';
+import * as workflows from '../../src/workflows/index.ts';
+
+interface OptionCase {
+  /** Valid options that include every nested option object. */
+  readonly options: object;
+  readonly call: (options: never) => unknown;
+  /** The valid call takes seconds; other tests make it. */
+  readonly isCostly?: true;
+}
+
+/** Marks a value whose keys the user chooses, or that another function has made. */
+const data = <T>(value: T): T => Object.freeze(value);
+const of = (call: OptionCase['call'], options: object = {}): OptionCase => ({ call, options });
+
+const { forEach } = patterns;
+const ms = data(core.constant(1));
+const machine = data(createMachine({ id: 'idle', on: { GO: {} } }));
+const process = data(core.defineProcess({ machine, operations: [{ type: 'GO' }] }));
+const nodes = () => ({ a: process, b: process });
+const system = core.defineSystem({ name: 'idle', nodes });
+const traced = core.run(system, { seed: 1, trace: true });
+const services = patterns.defineServices({ card: {} });
+const card = data(patterns.task('card'));
+const request = { type: 'REQUEST', service: 'card', call: 'k' };
+const deploys = [{ type: 'DEPLOY', release: 2 }];
+const series = new monitoring.SeriesStore();
+const baseline = { known: { mean: 0, deviation: 1 } };
+const definition = workflows.readWorkflow(
+  '{"StartAt":"Done","States":{"Done":{"Type":"Succeed"}}}',
+  'done.asl.json',
+);
+
+const yes = () => true;
+const claim = { claimedUnder: { timing: 'asynchronous' } };
+/** A property is validated when a system lists it. */
+const property = (make: (options: never) => unknown, options: object = claim) =>
+  of(
+    (given) => core.defineSystem({ name: 'idle', nodes, properties: [make(given) as never] }),
+    options,
+  );
+const operations = [{ process: 'a', operation: data({ type: 'GO' }) }];
+const workload = [{ loop: 'closed', users: 1, think: ms, untilMs: 2 }];
+const faults = [{ fault: 'crash', node: 'a', atMs: 1 }];
+const runOptions = { seed: 1, horizonMs: 5, operations, faults, links: [{ from: 'a' }] };
+const choices = [{ event: data({ type: 'GO' }), weight: 1, after: ms }];
+
+export const optionCases: Readonly<Record<string, OptionCase>> = {
+  defineProcess: of(core.defineProcess, { machine, choices }),
+  defineFamily: of(core.defineFamily, { machine, choices }),
+  defineNode: of(core.defineNode, { processes: data({ process }) }),
+  defineSystem: of((options) => core.run(core.defineSystem(options), { seed: 1 }), {
+    name: 'idle',
+    nodes,
+    network: {},
+    scope: {},
+    observe: { initial: 0, on: () => 0 },
+  }),
+  defineTransitionSystem: of(core.defineTransitionSystem, {
+    name: 'idle',
+    initial: () => [0],
+    next: () => [],
+  }),
+  variant: of((options) => core.instantiate(core.variant(system, 'other', options)), {
+    network: {},
+    scope: {},
+  }),
+  integer: of((options) => core.integer(1, options)),
+  regions: of((options) => core.regions({ a: 'us-east-1' }, options)),
+  invariant: property((options) => core.invariant('p', yes, options)),
+  reachable: property((options) => core.reachable('p', yes, options)),
+  transition: property((options) => core.transition('p', yes, options)),
+  alwaysPossible: property((options) => core.alwaysPossible('p', yes, options)),
+  eventually: property((options) => core.eventually('p', yes, options)),
+  eventuallyAlways: property((options) => core.eventuallyAlways('p', yes, options)),
+  infinitelyOften: property((options) => core.infinitelyOften('p', yes, options)),
+  leadsTo: property((options) => core.leadsTo('p', yes, yes, options)),
+  linearizable: property((options) => core.linearizable('p', options), {
+    ...claim,
+    model: data({ ...core.register }),
+  }),
+  run: of((options) => core.run(system, options), runOptions),
+  swarm: of((options) => core.swarm(system, 1, options)),
+  check: of((options) => core.check(system, options), {
+    scope: {},
+    operations,
+
+    keeping: {},
+  }),
+  exportPromela: of((options) => core.exportPromela(system, options), { scope: {} }),
+
+  registerModel: of(histories.registerModel),
+  checkHistory: of((options) => histories.checkHistory([], core.register, options)),
+  readHistory: of((options) =>
+    histories.readHistory('{:process 0, :type :invoke, :f :read, :value nil}', 'h.edn', options),
+  ),
+  writeHistory: of((options) => histories.writeHistory([], options)),
+
+  fuzz: of((options) => fuzzing.fuzz(system, options), { runs: 1 }),
+  fuzzing: of((options) => fuzzing.fuzzing(system, options).next(), { runs: 1 }),
+  operations: of((options) => fuzzing.operations(system, options)),
+  scenarios: of((options) => fuzzing.scenarios(system, options)),
+  schedules: of((options) => fuzzing.schedules(system, options)),
+  runMany: of((options) => statistics.runMany(system, options), {
+    seed: 1,
+    runs: 1,
+    horizonMs: 5,
+    workload,
+  }),
+  runSlice: of((options) => statistics.runSlice(system, options, 1, 1), { seed: 1, runs: 1 }),
+
+  defineService: of((options) => patterns.defineService('card', options), {
+    sheds: { interval: ms, target: ms },
+    breakdowns: { after: ms, repair: ms },
+  }),
+  defineServices: of((options) => patterns.defineServices({ card: options })),
+  withResources: of((options) => patterns.withResources(services, { stock: options })),
+  defineClient: of((options) => patterns.defineClient(services, [options]), request),
+  defineCaller: of((options) => patterns.defineCaller(services, options), {
+    policies: [],
+    operations: [request],
+  }),
+  atomic: of((options) => patterns.atomic([card], options)),
+  forEach: of((options) => forEach(() => [], card, options)),
+  loop: of((options) => patterns.loop(yes, card, options), { atMost: 1 }),
+  defineOrchestrator: of(
+    (options) => patterns.defineOrchestrator({ pay: card }, services, options),
+    { deploys },
+  ),
+  withOrchestrator: of((options) => patterns.withOrchestrator(services, { pay: card }, options), {
+    deploys,
+  }),
+  withOrchestrators: of((options) => patterns.withOrchestrators(services, { pay: card }, options), {
+    deploys,
+  }),
+  retry: of(patterns.retry, {
+    backoff: { kind: 'constant', ms: 1 },
+    budget: { kind: 'share', ratio: 0.1, floor: 1 },
+  }),
+  timeout: of(patterns.timeout, { after: ms }),
+  circuitBreaker: of(patterns.circuitBreaker, {
+    window: { kind: 'count', size: 4, minimum: 2, ratio: 0.5, slow: { afterMs: 1, ratio: 0.5 } },
+  }),
+  bulkhead: of(patterns.bulkhead),
+  rateLimit: of(patterns.rateLimit, { every: ms }),
+  hedge: of(patterns.hedge, {
+    after: { percentile: 0.95 },
+    budget: { kind: 'share', ratio: 0.1, floor: 1 },
+  }),
+  fallback: of(patterns.fallback, { give: { kind: 'value', value: 1 } }),
+  failover: of(patterns.failover, {
+    targets: ['a', 'b'],
+    window: { kind: 'consecutive', failures: 1 },
+    outlier: { factor: 2 },
+    probes: { every: ms, within: ms },
+  }),
+
+  compare: {
+    call: reports.compare,
+    options: { assumptions: {}, systems: ['orders'] },
+    isCostly: true,
+  },
+  crashTable: of((options) => reports.crashTable(system, options), { seed: 1, operations }),
+  mermaid: of((options) => reports.mermaid(traced, options)),
+  spaceTimeSvg: of((options) => reports.spaceTimeSvg(traced, options)),
+  story: of((options) => reports.story(traced, options)),
+
+  defineMonitor: of(monitoring.defineMonitor, { nodes: [], rules: [] }),
+  cusum: of(monitoring.cusum, baseline),
+  ewma: of(monitoring.ewma, baseline),
+  pageHinkley: of(monitoring.pageHinkley, baseline),
+  zScore: of(monitoring.zScore, baseline),
+  evaluate: of((options) => monitoring.evaluate('1', series, 0, options)),
+  watchDetectors: of((options) => monitoring.watchDetectors(series, '1', 1, 1, options)),
+  watchRun: of((options) => monitoring.watchRun(system, { seed: 1 }, [], options)),
+  watchSeries: of((options) => monitoring.watchSeries(series, [], 1, 1, options)),
+  RuleEvaluator: of((options) => new monitoring.RuleEvaluator([], series, options)),
+  Scraper: of((options) => new monitoring.Scraper([], series, options)),
+
+  execute: of((options) => workflows.execute(definition, options), {
+    services: workflows.answering,
+  }),
+  workflowFindings: of((options) => workflows.workflowFindings(definition, options)),
+  compositionFindings: of((options) => workflows.compositionFindings(card, options)),
+};
+
+/**
+ * Exports that take no options from the user: positional arguments only, or values that the library made. The
+ * functions of `counterpoint/files` take the command's context, and `situationOf`, `optionsOfRun`, `questionOf`
+ * and `summaryOf` read a part of options that `run` validates.
+ */
+export const withoutOptions = `
+  SeriesStore Total UserMistake acknowledgedWrites answering apply assertModel assertWritable attempt blockOf
+  bpmnFindings bpmnModel builtInModel builtInSystem builtInSystems chartSvg choice clientMachine compile
+  compositionDesk compute constant contradictionSentence crashPointsOf defineComposition defineExporter
+  delayAt describeDecision describeDistribution describeDuration describeMessage describeOperation
+  describePolicies describeScope describeValue deskMachine detectorNamed differencesOf durabilityOf durationMs
+  empirical enabledDecisions exponential fail faultClause fileReason fullScope guarded hdrHistograms
+  initialState instantiate isBpmn isComposition isPending isUnitTests isUserMistake legalDurationMs logNormal
+  longestTime machineChart mark mockedServices multiPaxosServerOf needsAllNodes nextView nodeEvents observeLog
+  oneOf openImmediateChoices openMetrics optionsOfRun pagesOf paletteCss parallel pareto parseRunFile
+  presetSchedule presetSettings presetWeather questionOf quotedNumber race raftServerOf readBpmn readRules readRunFile
+  readSchedule readText readWorkflow readWorkflows readWorkload replaceRecords replay replicate ruleFilesOf
+  runFileOf runLink runUnitTests scopeUnder seenDespiteFailure send sequence seriesCsv seriesJsonLines shiviz
+  shown situationOf soundness specificationOf start startPagesOf stateDigest stateKey statechart stop
+  suggestion summaryOf task uniform viewOf wait withCompositions withExporter withId withSessions
+  workflowSystem write writeRunFile writeText writeWorkflow writesIn
+`
+  .trim()
+  .split(/\s+/);
