@@ -6,7 +6,7 @@ import { defineNode, defineProcess, type Node } from '../../model/machine/proces
 import type { Services } from '../services/services.ts';
 import { compile, familiesOf, familyOf } from './compile.ts';
 import { compositionDesk } from './desk.ts';
-import { type Composition, heldIn, servicesOf } from './plan.ts';
+import { type Composition, heldIn, isComposition, servicesOf } from './plan.ts';
 import type { Directory } from './rules.ts';
 
 /**
@@ -33,7 +33,7 @@ export function defineComposition(
  */
 export function registryWith<TService extends string, TId extends string>(
   services: Services<TService>,
-  compositions: Readonly<Record<TId, Composition | readonly Composition[]>>,
+  compositions: Readonly<Record<TId, unknown>>,
   desk: (id: TId) => Address | readonly Address[],
 ): Omit<Services<TService | TId>, 'nodes'> {
   const own = Object.keys(compositions) as TId[];
@@ -43,7 +43,7 @@ export function registryWith<TService extends string, TId extends string>(
   for (const id of own) {
     if ((services.ids as readonly string[]).includes(id))
       throw new UserMistake(`the composition ${id} has the id of a service; give it another`);
-    const all = [compositions[id]].flat() as Composition[];
+    const all = ([compositions[id]].flat() as unknown[]).filter(isComposition);
     for (const service of all.flatMap((one) => [...servicesOf(one)]))
       if (!(ids as readonly string[]).includes(service))
         throw new UserMistake(

@@ -4,7 +4,13 @@ import { constant, type Distribution, validDistribution } from '../../model/data
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import { type FieldsOf, givenList, validateOptions } from '../../model/data/fields.ts';
 import { type Address, type NodeId, send } from '../../model/machine/effects.ts';
-import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
+import {
+  defineFamily,
+  defineNode,
+  defineProcess,
+  type Family,
+  type Node,
+} from '../../model/machine/process.ts';
 import { compile, familiesOf, familyOf } from '../composition/compile.ts';
 import { registryWith } from '../composition/compositions.ts';
 import type { Composition } from '../composition/plan.ts';
@@ -52,7 +58,13 @@ const knownOptions: FieldsOf<OrchestratorOptions> = {
 };
 
 /** A workflow, or its releases, the first of which is in use until another is deployed. */
-export type Releases = Composition | readonly Composition[];
+export type Releases = Workflow | readonly Workflow[];
+
+/**
+ * A composition, or a machine with the contract of a compiled one: its input is a `FlowInput`, its output an `Outcome`, and it
+ * calls services and waits through the directory, under keys that begin with its own key and a colon.
+ */
+export type Workflow = Composition | ((directory: Directory) => Family);
 
 /** All that flows ask for goes to the desk of their node, the end of a wait too. */
 const toTheDesk = (desk: Address): Directory => ({
@@ -97,13 +109,12 @@ export function workflowEngine(
   if (options.remembers !== undefined)
     validDistribution(options.remembers, `orchestrator ${id}: remembers`);
   const compiled = Object.entries(workflows).flatMap(([workflow, releases]) =>
-    ([releases].flat() as Composition[]).map((release, index) => {
+    ([releases].flat() as Workflow[]).map((release, index) => {
       const family = index === 0 ? workflow : `${workflow}@${index + 1}`;
-      return {
-        workflow,
-        family,
-        ...compile(release, workflow, toTheDesk(deskAddress), `${family}-each`),
-      };
+      if (typeof release === 'function')
+        return { workflow, family, flow: release(toTheDesk(deskAddress)), items: {} };
+      const parts = compile(release, workflow, toTheDesk(deskAddress), `${family}-each`);
+      return { workflow, family, flow: familyOf(parts), items: familiesOf(parts) };
     }),
   );
   const known: Workflows = {
@@ -120,8 +131,8 @@ export function workflowEngine(
       suspects: { again: ({ context: { service = '' } }) => suspects(service) },
     }),
   });
-  const flows = compiled.map((one) => [one.family, familyOf(one)] as const);
-  const items = compiled.flatMap((one) => Object.entries(familiesOf(one)));
+  const flows = compiled.map((one) => [one.family, one.flow] as const);
+  const items = compiled.flatMap((one) => Object.entries(one.items));
   return { known, replay, families: { step, ...Object.fromEntries([...flows, ...items]) } };
 }
 
