@@ -11,10 +11,9 @@ import {
   run,
   send,
 } from '../../src/index.ts';
-import { askBoth, spinHere } from '../cli/second-opinion.ts';
+import { askBoth, hasSpin } from '../cli/second-opinion.ts';
 
 const orders = ['unordered', 'fifo', 'mailbox'] as const;
-const version = await spinHere('test/checker/equal-messages');
 
 /** A shop that charges `times` times in its first step. */
 const charging = (times: number, order: (typeof orders)[number], takes = 'CHARGE') =>
@@ -54,8 +53,10 @@ describe.each(orders)('on a network that is %s', (order) => {
           expect(replay(system, counterexample as RunFile).same).toBe(true);
     }
     expect(run(system, { seed: 1 }).verdict).toBe(once);
-    if (version === undefined) return;
-    const both = await askBoth(system, {}, version);
+  });
+
+  test.runIf(hasSpin).each([1, 2, 3])('Spin agrees on %i equal messages', async (times) => {
+    const both = await askBoth(charging(times, order), {});
     expect(both?.spin).toMatchObject({ agreed: true });
   });
 });

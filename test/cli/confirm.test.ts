@@ -7,15 +7,15 @@ import { dirname } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compared } from '../../src/cli/commands/confirm.ts';
+import { spinVersion } from '../../src/cli/commands/spin.ts';
 import { type CheckOptions, check, exportPromela, variant } from '../../src/index.ts';
 import { builtInSystem, builtInSystems, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { bugs } from '../bugs/two-phase-commit-bugs.ts';
 import { recipes, systemOf } from '../checker/random-systems.ts';
 import { isDeep, sampled } from '../sizes.ts';
-import { askBoth, spinHere } from './second-opinion.ts';
+import { askBoth, hasSpin } from './second-opinion.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
-const version = await spinHere('test/cli/confirm');
 const oneCrash = { crashes: 1, loss: false, duplication: false };
 
 const fifo = variant(twoPhaseCommit, 'fifo', {
@@ -42,28 +42,28 @@ const questions: readonly Row[] = [
 
 describe.concurrent('Spin agrees on', () => {
   for (const [system, participants, options] of sampled(questions, 4))
-    test(`${system.name}, ${participants} participants, ${JSON.stringify(options)}`, async () => {
-      if (version === undefined) return;
-      const asked = await askBoth(system, { ...options, parameters: { participants } }, version);
-      expect(asked?.spin).toMatchObject({ agreed: true, distinct: asked?.own.distinct });
-      expect(asked?.spin.properties.map(({ name }) => name)).toContain('AC1 agreement');
-    });
+    test.runIf(hasSpin)(
+      `${system.name}, ${participants} participants, ${JSON.stringify(options)}`,
+      async () => {
+        const asked = await askBoth(system, { ...options, parameters: { participants } });
+        expect(asked?.spin).toMatchObject({ agreed: true, distinct: asked?.own.distinct });
+        expect(asked?.spin.properties.map(({ name }) => name)).toContain('AC1 agreement');
+      },
+    );
 
   const calibration = builtInSystems().filter(
     ({ name }) => name.startsWith('calibration/') && !isTimed(builtInSystem(name)),
   );
   for (const { name } of calibration)
-    test(`${name}`, async () => {
-      if (version === undefined) return;
-      const asked = await askBoth(builtInSystem(name), {}, version);
+    test.runIf(hasSpin)(`${name}`, async () => {
+      const asked = await askBoth(builtInSystem(name), {});
       expect(asked?.spin).toMatchObject({ agreed: true, distinct: asked?.own.distinct });
     });
 
   for (const { name, variation, breaks, parameters, scope } of isDeep ? bugs : bugs.slice(0, 4))
-    test(`two-phase commit with the bug ${name}, which it finds too`, async () => {
-      if (version === undefined) return;
+    test.runIf(hasSpin)(`two-phase commit with the bug ${name}, which it finds too`, async () => {
       const broken = variant(twoPhaseCommit, name, variation);
-      const asked = await askBoth(broken, { parameters, scope }, version, 3_000_000);
+      const asked = await askBoth(broken, { parameters, scope }, 3_000_000);
       expect(asked?.spin).toMatchObject({ agreed: true, distinct: asked?.own.distinct });
       const found = asked?.spin.properties.filter(({ verdict }) => verdict === 'violated') ?? [];
       // A bug that only blocks, or that only shows in a step, is not for assertions in states.
@@ -72,8 +72,7 @@ describe.concurrent('Spin agrees on', () => {
       else expect(breaks).toContain(found[0]?.name);
     });
 
-  test('random systems on every network', { timeout: 600_000 }, async () => {
-    if (version === undefined) return;
+  test.runIf(hasSpin)('random systems on every network', { timeout: 600_000 }, async () => {
     const orders = new Set<string>();
     let isBounded = false;
     let asked = 0;
@@ -89,7 +88,7 @@ describe.concurrent('Spin agrees on', () => {
       if (!small.complete || small.distinct < 30) continue;
       // In a handful, each network comes before one comes again.
       if (!isDeep && orders.has(order)) continue;
-      const both = await askBoth(system, { scope }, version);
+      const both = await askBoth(system, { scope });
       expect(both?.spin, JSON.stringify(recipe)).toMatchObject({ agreed: true });
       orders.add(order);
       isBounded ||= bound !== 'none';
@@ -156,8 +155,7 @@ describe('a second opinion that differs', () => {
 });
 
 describe('check --confirm spin', () => {
-  test('says that Spin agrees, in words and as JSON', async () => {
-    if (version === undefined) return;
+  test.runIf(hasSpin)('says that Spin agrees, in words and as JSON', async () => {
     const { code, out } = await counterpoint([
       'check',
       'calibration/increment',
@@ -166,7 +164,7 @@ describe('check --confirm spin', () => {
     ]);
     // How long it took is this machine's matter.
     expect(out.replace(/\(in [\d.]+ s\)/, '(in 0 s)')).toContain(
-      `Spin ${version} agrees: 13 states (in 0 s), and the same verdict on no increment is lost.`,
+      `Spin ${await spinVersion()} agrees: 13 states (in 0 s), and the same verdict on no increment is lost.`,
     );
     expect(code).toBe(1);
     const json = await counterpoint([
@@ -183,24 +181,25 @@ describe('check --confirm spin', () => {
     });
   });
 
-  test('asks Spin about as many copies of equal messages as the check took', async () => {
-    if (version === undefined) return;
-    const folder = folderWith({ 'twice.ts': modules.twice });
-    try {
-      const words = ['check', folder.file('twice.ts'), '--confirm', 'spin', '--json'];
-      const { code, out } = await counterpoint(words);
-      expect(JSON.parse(out)).toMatchObject({
-        scope: { copies: 2 },
-        confirmation: { agreed: true },
-      });
-      expect(code).toBe(0);
-    } finally {
-      folder.remove();
-    }
-  });
+  test.runIf(hasSpin)(
+    'asks Spin about as many copies of equal messages as the check took',
+    async () => {
+      const folder = folderWith({ 'twice.ts': modules.twice });
+      try {
+        const words = ['check', folder.file('twice.ts'), '--confirm', 'spin', '--json'];
+        const { code, out } = await counterpoint(words);
+        expect(JSON.parse(out)).toMatchObject({
+          scope: { copies: 2 },
+          confirmation: { agreed: true },
+        });
+        expect(code).toBe(0);
+      } finally {
+        folder.remove();
+      }
+    },
+  );
 
-  test('is unknown when the check saw only some of the states', async () => {
-    if (version === undefined) return;
+  test.runIf(hasSpin)('is unknown when the check saw only some of the states', async () => {
     const words = ['check', 'calibration/two-phase', '--confirm', 'spin', '--max-states', '100'];
     const { code, out } = await counterpoint(words);
     expect(out).toContain('No second opinion from Spin');
@@ -232,7 +231,7 @@ describe('check --confirm spin', () => {
   });
 });
 
-test.skipIf(version === undefined)('the model compiles for several cores too', async () => {
+test.runIf(hasSpin)('the model compiles for several cores too', async () => {
   const { text } = exportPromela(twoPhaseCommit, { parameters: { participants: 1 } }) ?? {};
   const folder = folderWith({ 'model.pml': text ?? '' });
   const options = { cwd: dirname(folder.file('model.pml')) };

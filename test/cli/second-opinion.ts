@@ -1,4 +1,5 @@
 /** Systems put to Spin: what it says beside what the checker says. */
+
 import { type Confirmation, confirmation } from '../../src/cli/commands/confirm.ts';
 import { spinVersion } from '../../src/cli/commands/spin.ts';
 import {
@@ -9,16 +10,9 @@ import {
   check,
   exportPromela,
 } from '../../src/index.ts';
+import { hasTool } from '../prerequisites.ts';
 
-/** The version of Spin; undefined, and a line that says so, where there is none. */
-export async function spinHere(test: string): Promise<string | undefined> {
-  try {
-    return await spinVersion();
-  } catch (error) {
-    process.stderr.write(`${test}: skipped, ${(error as Error).message}\n`);
-    return undefined;
-  }
-}
+export const hasSpin = hasTool('spin');
 
 export interface Asked {
   readonly own: CheckResult;
@@ -29,7 +23,6 @@ export interface Asked {
 export async function askBoth(
   system: AnySystem | AnyTransitionSystem,
   question: Pick<CheckOptions, 'parameters' | 'scope' | 'timing'>,
-  version: string,
   maxStates = 200_000,
 ): Promise<Asked | undefined> {
   const whole = { ...question, maxStates };
@@ -37,6 +30,6 @@ export async function askBoth(
   if (!own.complete) return undefined;
   const model = exportPromela(system, whole);
   if (model === undefined) throw new Error('the check came to an end and the export did not');
-  const spin = await confirmation(own, model, version, { onInterrupt: () => () => {} });
+  const spin = await confirmation(own, model, await spinVersion(), { onInterrupt: () => () => {} });
   return { own, spin };
 }

@@ -1,5 +1,6 @@
 /** The explorer as one file: it opens from the disk, asks nothing of a network, and a link leads to the same run. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
@@ -11,14 +12,10 @@ import { builtInSystem, builtInSystems } from '../../src/patterns/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
 import { counterpoint, folderWith, modules, root } from '../cli/terminal.ts';
+import { chromiumPath, hasTool } from '../prerequisites.ts';
 import { sampled } from '../sizes.ts';
 
-const executablePath = '/usr/bin/chromium';
-const isThere = existsSync(executablePath);
-if (!isThere)
-  process.stderr.write(
-    `test/explorer/page-file: no page was opened, there is no ${executablePath} here\n`,
-  );
+const isThere = hasTool('chromium');
 
 const order = readFileSync(join(root, 'docs/examples/order.asl.json'), 'utf8');
 const folder = folderWith({ 'good.ts': modules.good, 'order.asl.json': order });
@@ -64,7 +61,7 @@ describe.skipIf(!isThere)('in a browser', () => {
   let browser: Browser;
   beforeAll(async () => {
     const args = ['--no-sandbox', '--disable-gpu', '--disable-background-networking'];
-    browser = await chromium.launch({ executablePath, args });
+    browser = await chromium.launch({ executablePath: chromiumPath, args });
   });
   afterAll(() => browser.close());
 

@@ -1,22 +1,20 @@
 /** The page in a real browser: two-phase commit is blocked by hand, and then committed instead. */
-import { existsSync } from 'node:fs';
+
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type ExplorerServer, openFile, openSession, serve } from '../../src/explorer/index.ts';
 import { run, runFileOf } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
+import { chromiumPath, hasTool } from '../prerequisites.ts';
 
-const executablePath = '/usr/bin/chromium';
-const isThere = existsSync(executablePath);
-if (!isThere)
-  process.stderr.write(`test/explorer/page: skipped, there is no ${executablePath} here\n`);
+const isThere = hasTool('chromium');
 
 let browser: Browser;
 const servers: ExplorerServer[] = [];
 beforeAll(async () => {
   if (!isThere) return;
   const args = ['--no-sandbox', '--disable-gpu', '--disable-background-networking'];
-  browser = await chromium.launch({ executablePath, args });
+  browser = await chromium.launch({ executablePath: chromiumPath, args });
 });
 afterAll(async () => {
   await browser?.close();

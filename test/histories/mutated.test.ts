@@ -1,11 +1,13 @@
 /** Good histories with one falsehood in them: each must be found. */
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../src/histories/index.ts';
-import { areRecordedThere, expected, recorded, verdictOf } from './recorded.ts';
+import { areRecordedThere, expected, recorded, recordedFiles, verdictOf } from './recorded.ts';
 
 const good = Object.keys(expected).filter((file) => expected[file] === 'linearizable');
-const kvFiles = good.filter((file) => file.startsWith('kv/'));
-const etcdFiles = good.filter((file) => file.startsWith('etcd/'));
+const goodIn = (folder: string) =>
+  areRecordedThere ? good.filter((file) => file.startsWith(folder)) : recordedFiles;
+const kvFiles = goodIn('kv/');
+const etcdFiles = goodIn('etcd/');
 
 describe.skipIf(!areRecordedThere)('a key-value history in which', () => {
   test.each(kvFiles)('two gets of a key swapped their answers is violated: %s', (file) => {

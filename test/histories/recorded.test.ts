@@ -2,9 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { checkHistory, type Operation } from '../../src/histories/index.ts';
 import { isLegal } from './naive.ts';
-import { areRecordedThere, expected, modelOf, recorded } from './recorded.ts';
-
-const files = Object.keys(expected);
+import {
+  areRecordedThere,
+  expected,
+  recordedFiles as files,
+  modelOf,
+  recorded,
+} from './recorded.ts';
 
 /** Twice what it took when this was written: our own number, so that a slower search is noticed. */
 const hardest = { file: 'etcd/etcd_002.log', maxSteps: 78_584 };

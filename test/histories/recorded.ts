@@ -1,8 +1,9 @@
 /**
  * Recorded histories of real systems, from porcupine's tests (`anishathalye/porcupine`, `test_data/`, MIT).
- * They are not part of the repository: where `../shared/histories` is missing, their tests do not run.
+ * They are not part of the repository: where `../shared/histories` is missing, their tests are skipped.
  */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { readFileSync } from 'node:fs';
 import {
   type AnyModel,
   checkHistory,
@@ -12,22 +13,20 @@ import {
   readHistory,
   register,
 } from '../../src/histories/index.ts';
+import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
-const folder = new URL('../../../shared/histories/', import.meta.url);
-
-export const areRecordedThere = existsSync(new URL('expected.json', folder));
-if (!areRecordedThere)
-  process.stderr.write(
-    'tests of recorded histories: skipped, there is no ../shared/histories here\n',
-  );
+export const areRecordedThere = hasSharedData('histories/expected.json');
 
 export function textOf(file: string): string {
-  return readFileSync(new URL(file, folder), 'utf8');
+  return readFileSync(sharedPath(`histories/${file}`), 'utf8');
 }
 
 /** By file, what porcupine's tests say; empty where the files are missing. */
 export const expected: Readonly<Record<string, 'linearizable' | 'not-linearizable'>> =
   areRecordedThere ? JSON.parse(textOf('expected.json')) : {};
+
+/** Without the data, one placeholder, so that a table of tests over the files is still reported as skipped. */
+export const recordedFiles = areRecordedThere ? Object.keys(expected) : ['each recorded history'];
 
 export function recorded(file: string): readonly Operation[] {
   return readHistory(textOf(file), file).operations;

@@ -8,7 +8,7 @@ import {
   writeHistory,
 } from '../../src/histories/index.ts';
 import { histories, subjects } from './random-histories.ts';
-import { areRecordedThere, expected, modelOf, recorded, textOf } from './recorded.ts';
+import { areRecordedThere, modelOf, recorded, recordedFiles, textOf } from './recorded.ts';
 
 function again(operations: readonly Operation[]): readonly Operation[] {
   return readHistory(writeHistory(operations)).operations;
@@ -19,7 +19,7 @@ function inOrder(operations: readonly Operation[]): readonly Operation[] {
 }
 
 describe('a history comes back as it was written', () => {
-  test.skipIf(!areRecordedThere).each(Object.keys(expected))('%s', (file) => {
+  test.skipIf(!areRecordedThere).each(recordedFiles)('%s', (file) => {
     const operations = recorded(file);
     const back = again(operations);
     expect(again(back)).toEqual(back);

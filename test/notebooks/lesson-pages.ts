@@ -1,13 +1,13 @@
 /** Builds lessons and opens them in a browser, for the tests of all lessons and those of a single one. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { buildLessons, writeExplorers } from '../../notebooks/kit/main.ts';
-
-const browserPath = '/usr/bin/chromium';
+import { chromiumPath, hasTool } from '../prerequisites.ts';
 
 /** Lessons check up to some hundred thousand states after a move of a control, on a machine that does other things. */
 export const patience = { timeout: 170_000, interval: 200 };
@@ -39,9 +39,7 @@ export function describeLessons(
   suite: (open: OpenPage) => void,
   explored: readonly string[] = [],
 ): void {
-  if (!existsSync(browserPath))
-    console.log(`no browser at ${browserPath}: not opened: ${names.join(', ')}`);
-  describe.skipIf(!existsSync(browserPath))(names.length === 1 ? `${names[0]}` : 'lessons', () => {
+  describe.runIf(hasTool('chromium'))(names.length === 1 ? `${names[0]}` : 'lessons', () => {
     const folder = mkdtempSync(join(tmpdir(), 'lessons-'));
     let browser: Browser;
 
@@ -49,7 +47,7 @@ export function describeLessons(
       await buildLessons(names, folder);
       await writeExplorers(explored, folder);
       browser = await chromium.launch({
-        executablePath: browserPath,
+        executablePath: chromiumPath,
         args: ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking'],
       });
     });

@@ -1,14 +1,14 @@
 /** What a page is in a browser: complaints, requests, sideways scrolling, and text that can be read. */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { type Browser, chromium } from 'playwright-core';
 import { expect } from 'vitest';
+import { chromiumPath, hasTool } from '../prerequisites.ts';
 
-const browser = '/usr/bin/chromium';
-export const hasBrowser = existsSync(browser);
-if (!hasBrowser) console.log(`skipped: pages in a browser, since there is no ${browser}`);
+export const hasBrowser = hasTool('chromium');
 
 export type Sight = readonly [scheme: 'light' | 'dark', width: number];
 
@@ -21,7 +21,7 @@ export async function drawingsSeen(
   const file = join(folder, 'page.html');
   writeFileSync(file, html);
   const chrome = await chromium.launch({
-    executablePath: browser,
+    executablePath: chromiumPath,
     args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
   });
   try {

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { packedDetails, pageWithPacked } from '../../src/reports/page/packed.ts';
+import { chromiumPath } from '../prerequisites.ts';
 import { hasBrowser } from './browser.ts';
 
 test.runIf(hasBrowser)('a part is shown when a link or a reader opens it', async () => {
@@ -16,7 +17,7 @@ test.runIf(hasBrowser)('a part is shown when a link or a reader opens it', async
   const file = join(folder, 'page.html');
   writeFileSync(file, html);
   const chrome = await chromium.launch({
-    executablePath: '/usr/bin/chromium',
+    executablePath: chromiumPath,
     args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking'],
   });
   try {

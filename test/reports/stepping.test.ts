@@ -10,6 +10,7 @@ import { spaceTimeSvg } from '../../src/reports/diagrams/space-time.ts';
 import { packedDetails, pageWithPacked } from '../../src/reports/page/packed.ts';
 import { page, scrolling } from '../../src/reports/page/page.ts';
 import { run } from '../../src/simulator/index.ts';
+import { chromiumPath } from '../prerequisites.ts';
 import { drawingsSeen, hasBrowser } from './browser.ts';
 
 const done = run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true });
@@ -20,7 +21,7 @@ describe.runIf(hasBrowser)('a diagram on a page', () => {
   let chrome: Browser;
   beforeAll(async () => {
     const args = ['--no-sandbox', '--disable-gpu', '--disable-background-networking'];
-    chrome = await chromium.launch({ executablePath: '/usr/bin/chromium', args });
+    chrome = await chromium.launch({ executablePath: chromiumPath, args });
   });
   afterAll(async () => {
     await chrome.close();

@@ -1,14 +1,13 @@
 /** The core and the protocols run in a browser as they are, and give the digests that Node gives. */
-import { existsSync } from 'node:fs';
+
 import { build } from 'esbuild';
 import { chromium } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { check, run } from '../../src/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { hdrHistograms, runMany } from '../../src/statistics/index.ts';
+import { chromiumPath, hasTool } from '../prerequisites.ts';
 import { root } from './sources.ts';
-
-const browserPath = '/usr/bin/chromium';
 
 /** What the page does; the same as {@link here}, which Node does. */
 const page = `
@@ -53,27 +52,26 @@ test('a bundle for browsers needs no module of Node', async () => {
   expect(await bundled()).not.toMatch(/require\("(?:node:)?(?:fs|path|url|os|child_process)"\)/);
 });
 
-test('two-phase commit runs and is checked in Chromium as in Node', async ({ skip }) => {
-  if (!existsSync(browserPath)) {
-    console.log(`no browser at ${browserPath}: the browser test did not run`);
-    skip();
-  }
-  const browser = await chromium.launch({
-    executablePath: browserPath,
-    args: ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking'],
-  });
-  try {
-    const tab = await browser.newPage();
-    const errors: string[] = [];
-    tab.on('pageerror', (error) => errors.push(error.message));
-    await tab.setContent('<!doctype html><title>counterpoint</title>');
-    await tab.addScriptTag({ content: await bundled() });
-    const outcome = await tab.evaluate(
-      () => (globalThis as unknown as { readonly outcome: unknown }).outcome,
-    );
-    expect(errors).toEqual([]);
-    expect(outcome).toEqual(here());
-  } finally {
-    await browser.close();
-  }
-});
+test.runIf(hasTool('chromium'))(
+  'two-phase commit runs and is checked in Chromium as in Node',
+  async () => {
+    const browser = await chromium.launch({
+      executablePath: chromiumPath,
+      args: ['--headless', '--no-sandbox', '--disable-gpu', '--disable-background-networking'],
+    });
+    try {
+      const tab = await browser.newPage();
+      const errors: string[] = [];
+      tab.on('pageerror', (error) => errors.push(error.message));
+      await tab.setContent('<!doctype html><title>counterpoint</title>');
+      await tab.addScriptTag({ content: await bundled() });
+      const outcome = await tab.evaluate(
+        () => (globalThis as unknown as { readonly outcome: unknown }).outcome,
+      );
+      expect(errors).toEqual([]);
+      expect(outcome).toEqual(here());
+    } finally {
+      await browser.close();
+    }
+  },
+);

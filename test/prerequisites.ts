@@ -1,0 +1,38 @@
+/**
+ * External tools and third-party data that some tests need: `test.runIf(hasTool('spin'))(...)`. Without them the
+ * test is reported as skipped. With CI=true it fails instead, so that CI cannot pass without running it.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+export const chromiumPath = '/usr/bin/chromium';
+
+const runs = (command: string, option: string): boolean =>
+  spawnSync(command, [option]).status === 0;
+
+const probes = {
+  chromium: () => existsSync(chromiumPath),
+  promtool: () => runs('promtool', '--version'),
+  // Spin generates a verifier in C.
+  spin: () => runs('spin', '-V') && runs('gcc', '--version'),
+};
+
+export function hasTool(name: keyof typeof probes): boolean {
+  return requiredInCi(probes[name](), name);
+}
+
+/** The path of a file or folder of third-party data, which lives in `shared`, next to the repository. */
+export function sharedPath(path: string): string {
+  return fileURLToPath(new URL(`../../shared/${path}`, import.meta.url));
+}
+
+export function hasSharedData(path: string): boolean {
+  return requiredInCi(existsSync(sharedPath(path)), `../shared/${path}`);
+}
+
+function requiredInCi(isPresent: boolean, what: string): boolean {
+  if (!isPresent && process.env.CI === 'true')
+    throw new Error(`${what} is missing, and CI must run the tests that need it`);
+  return isPresent;
+}
