@@ -4,7 +4,9 @@ import { UserMistake } from '../model/data/errors.ts';
 import { asUsual } from '../model/data/plain-data.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
+import { sealRunFile } from '../model/relation/run-checksum.ts';
 import { stateDigest } from '../model/relation/state-key.ts';
+import { viewOf } from '../model/relation/state-view.ts';
 import type { RunFile } from '../model/relation/trace.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
@@ -51,7 +53,8 @@ export function runFile(
   };
   const found = [...before, ...path.flat()];
   const decisions = reduced ? withoutNeedlessCopies(found, before.length, walk) : found;
-  return {
+  const last = asUsual(() => walk(decisions));
+  const file: RunFile = {
     header: {
       counterpoint: 'run',
       version: 1,
@@ -69,8 +72,16 @@ export function runFile(
     },
     decisions:
       tickMs === undefined ? decisions.map((decision) => ({ decision })) : timed(path, tickMs),
-    footer: { state: asUsual(() => stateDigest(instance, walk(decisions))) },
+    footer: { state: asUsual(() => stateDigest(instance, last)) },
   };
+  // The path to a reachable property is a witness that it holds.
+  const isWitness = instance.properties.some(
+    ({ name, kind }) => name === property && kind === 'reachable',
+  );
+  const verdict = isWitness ? 'holds' : 'violated';
+  const violated = isWitness ? [] : [property];
+  const end = viewOf(instance, last);
+  return sealRunFile(file, { system: instance.system.name, verdict, violated }, end);
 }
 
 /** The decisions with their times: a step that decides nothing is a tick. */

@@ -148,7 +148,9 @@ Examples:
 `,
   replay: (command) => `
 \`run --trace FILE\` and \`check --trace FILE\` write run files. A replay applies the
-decisions in the file. If one of them is not possible, or if the last state differs, it says so and exits 2.
+decisions in the file. If an upgrade has changed the run, it prints all recorded decisions and the recorded
+verdict, and marks where the current code diverges. If the run diverges because your module has changed or the
+file was edited, it exits 2.
 
 Examples:
   ${command} replay run.jsonl --story

@@ -1,8 +1,8 @@
 /** The input and output of a real process. */
 import { calledAs } from '../reports/page/called-as.ts';
 import { readStandardInput } from './files/reading.ts';
+import { isCheckout } from './installation.ts';
 import type { Io } from './io.ts';
-import { isCheckout } from './release.ts';
 
 export function processIo(): Io {
   const { env, stdout, stderr } = process;

@@ -1,5 +1,6 @@
 /** Declares the sub-commands and their options. */
 import { Command, Option } from 'commander';
+import { release } from '../model/release.ts';
 import { drawing, pairs, positive, seed, shard, wholeNumber } from './arguments/arguments.ts';
 import { refuseOverwriting } from './arguments/overwriting.ts';
 import type { RunArguments } from './arguments/run-situation.ts';
@@ -16,7 +17,6 @@ import type { ReplayArguments } from './commands/replay.ts';
 import type { WorkflowArguments } from './commands/workflow.ts';
 import { epilogue, summaries } from './help.ts';
 import type { ExitCode, Io } from './io.ts';
-import { release } from './release.ts';
 
 /** The result of each run stays in memory until the summary is made. */
 const mostRuns = 1_000_000;
@@ -34,7 +34,7 @@ export function programOf(
 ): Command {
   const program = new Command('counterpoint')
     .description(summaries.counterpoint)
-    .version(release(), '--version', 'print the version')
+    .version(release, '--version', 'print the version')
     .helpOption('-h, --help', 'print this help')
     .helpCommand('help [command]', 'print the help of a command')
     .configureHelp({ minWidthToWrap: 12, subcommandTerm: (command) => command.name() })
@@ -261,6 +261,7 @@ export function programOf(
     .addOption(traceExport)
     .option('--story', 'print the run in sentences')
     .option('--against <file>', 'another run of the system: print where they begin to differ')
+    .option('--recorded', 'print the recorded decisions and verdict without loading the system')
     .addOption(json)
     .action((file: string, given: ReplayArguments) =>
       finish(

@@ -8,6 +8,7 @@ import {
   UserMistake,
 } from '../model/index.ts';
 import type { NodeState } from '../model/node/node.ts';
+import { describeDecision } from '../model/relation/decision.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
 import { decisionLabel, entryInWords } from './labels.ts';
 import { wholeStep } from './offers.ts';
@@ -35,8 +36,13 @@ export function comparisonOf(here: ExplorerSession, there: ExplorerSession): Com
   };
 }
 
-function decisionsOf({ path }: ExplorerSession): readonly string[] {
-  return path.slice(1).map(({ entry }) => canonical(entry?.decision));
+function decisionsOf(session: ExplorerSession): readonly string[] {
+  return entriesOf(session).map((entry) => canonical(entry?.decision));
+}
+
+/** The path of a loaded file includes the decisions that are no longer possible. */
+function entriesOf({ path, loaded }: ExplorerSession) {
+  return path === loaded?.path ? loaded.file.decisions : path.slice(1).map(({ entry }) => entry);
 }
 
 function sentenceOf(same: number, one: readonly string[], other: readonly string[]): string {
@@ -53,7 +59,10 @@ function sentenceOf(same: number, one: readonly string[], other: readonly string
 function labelOf(session: ExplorerSession, index: number): string | undefined {
   const { instance, path } = session;
   const [before, next] = [path[index], path[index + 1]];
-  if (before === undefined || next?.entry === undefined) return undefined;
+  if (before === undefined || next?.entry === undefined) {
+    const recorded = entriesOf(session)[index];
+    return recorded && `${describeDecision(recorded.decision)} (no longer possible)`;
+  }
   return decisionLabel(instance, before.state, next.entry.decision, wholeStep(session, index + 1));
 }
 

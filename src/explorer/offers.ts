@@ -1,5 +1,6 @@
 /** Offers: the decisions that are possible now, each with its effects. */
 
+import { readsClock } from '../checker/timed/timed-nodes.ts';
 import {
   type ActingDecision,
   type Decision,
@@ -31,6 +32,16 @@ export interface Offer {
 export function offersOf(session: ExplorerSession): readonly Offer[] {
   const { instance, settings } = session;
   const { state } = here(session);
+  // Only the decisions of a file say what the clocks read, so such a run can be followed but not changed.
+  if (session.loaded !== undefined && instance.nodes.some(readsClock)) {
+    const next = session.path[session.position + 1]?.entry?.decision;
+    if (next === undefined) return [];
+    const offer = offerOf(session, next);
+    const isInterrupted = offer.kind === 'crashWithin';
+    return [
+      isInterrupted ? { ...offer, effects: wholeStep(session, session.position + 1) } : offer,
+    ];
+  }
   const { timing } = settings;
   const scope = scopeOf(session);
   // The number of partitions grows exponentially with the nodes, so they are listed here and not in the

@@ -33,6 +33,7 @@ function drawAll(now, before) {
   drawQuestion(now);
   drawFinding(now);
   drawOrigin(now);
+  drawRecorded(now, before);
   drawOffers(now);
   fill('nodes', now.nodes.map(nodeCard));
   byId('cuts').textContent = now.cuts === '' ? '' : 'The network is cut: ' + now.cuts;
@@ -109,6 +110,23 @@ function drawOrigin(now) {
   if (!origin.isOnPath) words = 'This path has left that of the file after step ' + origin.leftAt + '.';
   if (origin.loopsFrom !== undefined) words += ' Its cycle begins with step ' + (origin.loopsFrom + 1) + ': after the last step everything repeats from there, forever.';
   byId('origin').textContent = words;
+}
+
+function drawRecorded(now, before) {
+  var recorded = now.recorded;
+  byId('recorded').hidden = recorded === undefined;
+  if (recorded === undefined || (before && JSON.stringify(before.recorded) === JSON.stringify(recorded))) return;
+  byId('correction').textContent = 'Note: ' + recorded.reason + '.';
+  byId('recorded-verdict').textContent = 'Recorded verdict: ' + recorded.verdict;
+  byId('recorded-states').textContent = recorded.lastStates && 'Recorded last states: ' + recorded.lastStates;
+  var list = byId('recorded-decisions');
+  var marker = el('li', { class: 'divergence' }, ['The current code diverges here. The rest is shown as recorded.']);
+  list.replaceChildren();
+  recorded.decisions.forEach(function (one, index) {
+    if (index + 1 === recorded.divergesAt) list.append(marker);
+    list.append(el('li', {}, [el('span', { class: 'number' }, [String(index + 1)]), one.label, el('span', { class: 'faint time' }, [' ' + one.time])]));
+  });
+  list.scrollTop = marker.offsetTop - list.clientHeight / 2;
 }
 
 function drawOffers(now) {

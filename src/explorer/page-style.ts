@@ -97,6 +97,9 @@ pre{margin:.3rem 0 0;font:.78rem/1.4 ui-monospace,Menlo,Consolas,"DejaVu Sans Mo
 #telling .moment{display:grid;grid-template-columns:3.6rem minmax(0,1fr);gap:.6rem;font-size:.92rem}
 #telling .moment p{margin:0 0 .35rem}
 #telling .when{text-align:right;color:var(--cp-faint);font-variant-numeric:tabular-nums}
+#recorded{margin-top:.9rem}#correction{border-left:4px solid var(--cp-amber);padding-left:.7rem}#recorded-verdict{font-weight:600}
+#recorded-decisions{position:relative;max-height:18rem;overflow-y:auto;border:1px solid var(--cp-line);border-radius:8px;font-size:.9rem}#recorded-decisions li{padding:.15rem .6rem}
+#recorded-decisions .number{display:inline-block;min-width:2.6em;color:var(--cp-faint)}#recorded-decisions .divergence{font-weight:600;color:var(--cp-amber);border-top:2px dashed var(--cp-amber)}
 #comparison{margin-top:.9rem}#comparison table{display:block;overflow-x:auto;overflow-wrap:normal;border-collapse:collapse;margin:.6rem 0;font-size:.92rem}#comparison caption{text-align:left;font-weight:600;padding:.2rem 0}
 #comparison th,#comparison td{text-align:left;vertical-align:top;padding:.2rem 1rem .2rem 0;border-bottom:1px solid var(--cp-line)}#comparison .differs{font-weight:600;color:var(--cp-violet)}
 #comparison dl{margin:.3rem 0}#comparison dt{color:var(--cp-faint);font-size:.88rem}#comparison dd{margin:0 0 .3rem}#other{width:auto;max-width:100%}

@@ -74,6 +74,14 @@ const comparison = region(
     '<img id="here-picture" alt=""><img id="there-picture" alt=""></div>',
 );
 
+const recorded = region(
+  'recorded',
+  'The run as it was recorded',
+  '<p id="correction" role="status"></p><p id="recorded-verdict"></p>' +
+    '<ol id="recorded-decisions" tabindex="0" aria-label="Recorded decisions"></ol>' +
+    '<p class="faint" id="recorded-states"></p>',
+);
+
 /** Markup that brings the style and the script: from the server, or in the page itself. */
 export interface PageParts {
   readonly head: string;
@@ -120,6 +128,7 @@ ${head}
 <ul id="answers"></ul>
 </div>
 <noscript>This page needs its script.</noscript>
+${recorded}
 ${comparison}
 <main>
 ${region('next', 'What can happen next', '<div id="offers"></div>')}

@@ -1,5 +1,6 @@
 /** Converts a session for other tools: to a run file, and to the source of stories and diagrams. */
 import { type RunFile, stateDigest, viewOf } from '../model/index.ts';
+import { sealRunFile } from '../model/relation/run-checksum.ts';
 import type { Replay } from '../simulator/index.ts';
 import { judgementsOf } from './judgement.ts';
 import { type ExplorerSession, here, isOnLoadedPath } from './session.ts';
@@ -13,8 +14,9 @@ export function saved(session: ExplorerSession): RunFile {
   if (loaded !== undefined && isOnLoadedPath(session) && position === loaded.path.length - 1)
     return loaded.file;
   const { operations, workload } = loaded?.file.header ?? {};
-  const violated = judgementsOf(session).find(({ status }) => status === 'violated');
-  return {
+  const violated = violatedNames(session);
+  const { state } = here(session);
+  const file: RunFile = {
     header: {
       counterpoint: 'run',
       version: 1,
@@ -23,7 +25,7 @@ export function saved(session: ExplorerSession): RunFile {
       parameters: instance.parameters,
       ...(operations === undefined ? {} : { operations }),
       ...(workload === undefined ? {} : { workload }),
-      ...(violated === undefined ? {} : { property: violated.name }),
+      ...(violated[0] === undefined ? {} : { property: violated[0] }),
       ...(session.startIndex === 0 ? {} : { start: session.startIndex }),
       ...(copies === undefined ? {} : { copies }),
       ...(module === undefined ? {} : { module }),
@@ -33,8 +35,17 @@ export function saved(session: ExplorerSession): RunFile {
       const { atUs, decision } = entry;
       return [atUs === undefined ? { decision } : { atUs, decision }];
     }),
-    footer: { state: stateDigest(instance, here(session).state) },
+    footer: { state: stateDigest(instance, state) },
   };
+  const verdict = violated.length > 0 ? 'violated' : 'holds';
+  const end = viewOf(instance, state);
+  return sealRunFile(file, { system: instance.system.name, verdict, violated }, end);
+}
+
+function violatedNames(session: ExplorerSession): readonly string[] {
+  return judgementsOf(session)
+    .filter(({ status }) => status === 'violated')
+    .map(({ name }) => name);
 }
 
 /** The text of the run file: JSON Lines. */
@@ -61,8 +72,6 @@ export function told(session: ExplorerSession): Replay {
     ),
     same: true,
     ending: undefined,
-    violated: judgementsOf(session)
-      .filter(({ status }) => status === 'violated')
-      .map(({ name }) => name),
+    violated: violatedNames(session),
   };
 }

@@ -23,8 +23,7 @@ import {
   UserMistake,
 } from '../model/index.ts';
 import { withWorkload } from '../model/situation/workload.ts';
-import { isRecorded } from '../simulator/recorded-run.ts';
-import { replay } from '../simulator/replay.ts';
+import { type Correction, openRun } from '../simulator/open-run.ts';
 
 /** A state of the path with the trace entry that led to it; the first state has none. */
 export interface Visit {
@@ -43,6 +42,14 @@ export interface Settings {
   readonly seed: number | string;
 }
 
+interface LoadedRun {
+  readonly file: RunFile;
+  /** The decisions of the file that are still possible. */
+  readonly path: readonly Visit[];
+  /** Present if an upgrade has changed the run. */
+  readonly corrected: Correction | undefined;
+}
+
 export interface ExplorerSession {
   readonly instance: Instance;
   /** The system as run files name it: a built-in name, or the path of the user's module. */
@@ -59,7 +66,7 @@ export interface ExplorerSession {
   /** What the nodes did when they started. */
   readonly start: readonly Executed[];
   /** The run file that the session began with, and its path. */
-  readonly loaded: { readonly file: RunFile; readonly path: readonly Visit[] } | undefined;
+  readonly loaded: LoadedRun | undefined;
   /** Never empty. Entries after the position can be redone. */
   readonly path: readonly Visit[];
   readonly position: number;
@@ -89,35 +96,23 @@ export function openSession(system: AnySystem, options: SessionOptions = {}): Ex
 }
 
 /**
- * A session on the path of a run file, before its first decision. Throws a UserMistake if a decision is not
- * possible any more, or if the path leads to another state than the recorded one.
+ * A session on the path of a run file, before its first decision. Throws a UserMistake if the run diverges because
+ * the file was edited or the user's module has changed.
  */
 export function openFile(
   system: AnySystem,
   file: RunFile,
   options: Omit<SessionOptions, 'parameters'> = {},
 ): ExplorerSession {
-  const session = begun(system, options, file.header.parameters, file.header);
+  const { named = system.name, module } = options;
+  const { replay, corrected } = openRun(system, file, { named, module });
+  // A system that rejects the recorded parameters starts with its defaults, beside the recorded run.
+  const header = replay === undefined ? undefined : file.header;
+  const session = begun(system, options, header?.parameters ?? {}, header);
   const path = [...session.path];
-  for (const [index, { atUs, decision }] of file.decisions.entries())
-    try {
-      path.push(visit(session, path.at(-1) as Visit, decision, atUs));
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new UserMistake(
-        `the run diverges at decision ${index + 1} of ${file.decisions.length}, so "${session.named}" has changed since or is another system: ${reason}`,
-      );
-    }
-  const { state } = path.at(-1) as Visit;
-  // A violation that the path still shows is worth stepping through, even if the system has changed since.
-  if (
-    !isRecorded(system, session.instance, state, file) &&
-    replay(system, file).violated.length === 0
-  )
-    throw new UserMistake(
-      `the run diverges: its decisions do not lead to the recorded state, so "${session.named}" has changed since; record the run again`,
-    );
-  return { ...session, path, loaded: { file, path } };
+  for (const { atUs, decision } of replay?.trace ?? [])
+    path.push(visit(session, path.at(-1) as Visit, decision, atUs));
+  return { ...session, path, loaded: { file, path, corrected } };
 }
 
 function begun(

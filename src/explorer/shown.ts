@@ -15,6 +15,7 @@ import { openOperations } from '../model/relation/node-step.ts';
 import { isCut } from '../model/relation/relation.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
 import { sameEnvelope } from '../model/system/network.ts';
+import { describeRecordedRun } from '../reports/story/recorded.ts';
 import { settledWords } from '../reports/story/sentences.ts';
 import { type Telling, telling } from '../reports/story/story.ts';
 import { messageInWords } from '../reports/story/words.ts';
@@ -49,6 +50,7 @@ export function shownSession(session: ExplorerSession, offers: readonly Offer[])
     description: instance.system.description ?? '',
     parameters: Object.entries(instance.parameters).map(([name, value]) => `${name} = ${value}`),
     origin: originOf(session),
+    recorded: recordedOf(session),
     position,
     last: path.length - 1,
     settings,
@@ -86,6 +88,13 @@ function originOf({ loaded, path, position }: ExplorerSession) {
     isOnPath: isOnLoadedPath({ loaded, path, position } as ExplorerSession),
     leftAt: leftAt(path, loaded.path),
   };
+}
+
+/** The whole recorded run, if an upgrade has changed it. */
+function recordedOf({ loaded }: ExplorerSession) {
+  if (loaded?.corrected === undefined) return undefined;
+  const { reason, recordedVerdict, divergesAt } = loaded.corrected;
+  return { reason, divergesAt, ...describeRecordedRun(loaded.file, recordedVerdict) };
 }
 
 /** Whether everything is settled or blocked for a good reason, in the words of the system. */

@@ -1,7 +1,10 @@
 /** A violation that fuzzing found: the smallest run that shows it, and its run file. */
+
 import type { Decision } from '../model/relation/decision.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
+import { sealRunFile } from '../model/relation/run-checksum.ts';
 import { stateDigest } from '../model/relation/state-key.ts';
+import { viewOf } from '../model/relation/state-view.ts';
 import type { RunFile } from '../model/relation/trace.ts';
 import type { Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
@@ -110,11 +113,14 @@ function shrunkFile(
   for (const decision of decisions) ({ state } = apply(instance, state, decision));
   const { property: _, loopsFrom: __, ...header } = runFileOf(done).header;
   const about = property === undefined ? {} : aboutEnd(property, decisions.length);
-  return {
+  const file: RunFile = {
     header: { ...header, origin: 'fuzz', ...about },
     decisions: decisions.map((decision) => ({ decision })),
     footer: { state: stateDigest(instance, state) },
   };
+  const violated = property === undefined ? [] : [property.name];
+  const end = viewOf(instance, state);
+  return sealRunFile(file, { system: done.system, verdict: 'violated', violated }, end);
 }
 
 /**

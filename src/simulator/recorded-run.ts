@@ -1,8 +1,7 @@
 /**
- * Whether a replay has led to the run that was recorded. The last state is compared first. A system that keeps the
- * same facts in another form, as after a change of its contexts, ends in a state that is written differently. Then the
- * run is simulated again: it must make the same decisions, and its digest covers every draw, time and effect, but no
- * contexts.
+ * Compares a replay with the run that was recorded. The last state is compared first. A system that stores the same
+ * facts in another form, as after a change of its contexts, ends in a state with another digest. Then the run is
+ * simulated again: it must make the same decisions, and its digest covers every draw, time and effect, but no contexts.
  */
 import { keyOf } from '../model/data/plain-data.ts';
 import { stateDigest } from '../model/relation/state-key.ts';
@@ -10,8 +9,10 @@ import type { RunFile } from '../model/relation/trace.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { State } from '../model/system/state.ts';
 import type { AnySystem } from '../model/system/system.ts';
+import { presetSettings } from './faults/presets.ts';
+import type { Run } from './options.ts';
 import { run } from './run.ts';
-import { scenarioOf } from './run-settings.ts';
+import { scenarioOf, situationOf } from './run-settings.ts';
 
 export function isRecorded(
   system: AnySystem,
@@ -19,35 +20,54 @@ export function isRecorded(
   last: State,
   file: RunFile,
 ): boolean {
-  return stateDigest(instance, last) === file.footer.state || isSimulatedAlike(system, file);
+  if (stateDigest(instance, last) === file.footer.state) return true;
+  const again = reproduce(system, file);
+  return again !== undefined && hasDecisionsOf(file, again);
 }
 
-/** False for a file without a digest or a seed, and for a run that needs settings that are not in the file. */
-function isSimulatedAlike(system: AnySystem, { header, decisions, footer }: RunFile): boolean {
+/** Whether the seed still gives the recorded digest, but other decisions than the file lists. */
+export function contradictsSeed(system: AnySystem, file: RunFile): boolean {
+  const again = reproduce(system, file);
+  return again !== undefined && !hasDecisionsOf(file, again);
+}
+
+function hasDecisionsOf({ decisions }: RunFile, { trace }: Run): boolean {
+  return (
+    trace.length === decisions.length &&
+    decisions.every(({ atUs, decision }, index) => {
+      const made = trace[index];
+      return made?.atUs === atUs && keyOf(made?.decision ?? {}) === keyOf(decision);
+    })
+  );
+}
+
+/**
+ * Simulates the run again from its seed. Undefined if that does not give the recorded digest: the system has changed,
+ * or the run needs settings that are not in the file.
+ */
+function reproduce(system: AnySystem, { header, footer }: RunFile): Run | undefined {
   const { seed, scenario, parameters, faults = [], operations, workload } = header;
-  if (footer.digest === undefined || seed === undefined) return false;
+  if (footer.digest === undefined || seed === undefined) return undefined;
   try {
-    // The file has the faults of the scenario first, and a run adds them again.
+    // The file lists the faults of the scenario first, and a run adds them again.
     const own = scenarioOf(system, scenario)?.scenario.faults?.length ?? 0;
-    const again = run(system, {
-      seed,
-      parameters,
-      trace: 'decisions',
-      faults: faults.slice(own),
-      ...(scenario === undefined ? {} : { scenario }),
-      ...(operations === undefined ? {} : { operations }),
-      ...(workload === undefined ? {} : { workload }),
-    });
-    return (
-      again.digest === footer.digest &&
-      again.trace.length === decisions.length &&
-      decisions.every(({ atUs, decision }, index) => {
-        const made = again.trace[index];
-        return made?.atUs === atUs && keyOf(made?.decision ?? {}) === keyOf(decision);
-      })
-    );
+    const situation = { parameters, ...(scenario === undefined ? {} : { scenario }) };
+    // The swarm preset also draws latencies from the seed, and the file does not say which preset was used.
+    const swarm = presetSettings(situationOf(system, situation).instance, 'swarm', seed);
+    for (const settings of [{}, swarm]) {
+      const again = run(system, {
+        ...settings,
+        ...situation,
+        seed,
+        trace: 'decisions',
+        faults: faults.slice(own),
+        ...(operations === undefined ? {} : { operations }),
+        ...(workload === undefined ? {} : { workload }),
+      });
+      if (again.digest === footer.digest) return again;
+    }
   } catch {
-    // The system has changed so much that it cannot make the run: it is another one.
-    return false;
+    // The system no longer accepts the parameters, scenario or faults of the file.
   }
+  return undefined;
 }

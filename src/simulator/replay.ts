@@ -49,6 +49,24 @@ export interface Replay {
  * one is not possible: the file is of another system, or the system has changed.
  */
 export function replay(system: AnySystem, file: RunFile): Replay {
+  const { replay: done, divergence } = replayPrefix(system, file);
+  if (divergence === undefined) return done;
+  throw new UserMistake(
+    `the run diverges at decision ${divergence.decision} of ${file.decisions.length}: ${divergence.message}`,
+  );
+}
+
+/** The first decision of a run file that is not possible, counted from 1, and why. */
+export interface Divergence {
+  readonly decision: number;
+  readonly message: string;
+}
+
+/** Applies the decisions up to the first one that is not possible. */
+export function replayPrefix(
+  system: AnySystem,
+  file: RunFile,
+): { readonly replay: Replay; readonly divergence: Divergence | undefined } {
   if (file?.header === undefined || !Array.isArray(file.decisions))
     throw new UserMistake(
       `the run file is ${inWords(file)}; it must have a header and decisions, as runFileOf returns it`,
@@ -70,23 +88,23 @@ export function replay(system: AnySystem, file: RunFile): Replay {
   };
   let before = viewOf(instance, state);
   judge(undefined, before);
+  let divergence: Divergence | undefined;
   for (const [index, { atUs, decision }] of decisions.entries()) {
     try {
       const step = apply(instance, state, decision, options);
-      ({ state } = step);
       // A state with an immediate choice open belongs to the step: nobody judges it.
-      if (openImmediateChoices(instance, state).length === 0) {
-        const after = viewOf(instance, state);
+      if (openImmediateChoices(instance, step.state).length === 0) {
+        const after = viewOf(instance, step.state);
         judge(before, after);
         before = after;
       }
+      ({ state } = step);
       const entry = { decision, effects: step.effects };
       trace.push(atUs === undefined ? entry : { atUs, ...entry });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new UserMistake(
-        `the run diverges at decision ${index + 1} of ${decisions.length}: ${reason}`,
-      );
+      const message = error instanceof Error ? error.message : String(error);
+      divergence = { decision: index + 1, message };
+      break;
     }
   }
   const end = viewOf(instance, state);
@@ -97,21 +115,24 @@ export function replay(system: AnySystem, file: RunFile): Replay {
     if (verdict === 'violated') violated.add(property.name);
     if (explanation !== undefined) explanations[property.name] = explanation;
   }
-  return {
+  const isComplete = divergence === undefined;
+  const done: Replay = {
     system: system.name,
     start: first.effects,
     trace,
     end,
-    ending: !endsWhereNothingMoves(header)
-      ? undefined
-      : footer.undecided === undefined
-        ? endingOf(system, end, footer.suspended)
-        : { outcome: 'unknown', reason: footer.undecided },
-    same: isRecorded(system, instance, state, file),
+    ending:
+      !isComplete || !endsWhereNothingMoves(header)
+        ? undefined
+        : footer.undecided === undefined
+          ? endingOf(system, end, footer.suspended)
+          : { outcome: 'unknown', reason: footer.undecided },
+    same: isComplete && isRecorded(system, instance, state, file),
     violated: [...violated],
     explanations,
-    ...aboutOf(instance.properties, header, violated),
+    ...(isComplete ? aboutOf(instance.properties, header, violated) : {}),
   };
+  return { replay: done, divergence };
 }
 
 /**

@@ -1,12 +1,14 @@
 /** A run as a file in memory: what `run --trace` writes and `replay` reads. */
+import { sealRunFile } from '../model/relation/run-checksum.ts';
 import type { RunFile, RunHeader } from '../model/relation/trace.ts';
 import { isTemporalKind, type PropertyVerdict } from '../model/system/property.ts';
 import type { Run } from './options.ts';
 
 /** The run file of a run that kept its trace. `module` is the hash of the user's module, if any. */
 export function runFileOf(run: Run, module?: string): RunFile {
-  const violated = run.properties.find(({ verdict }) => verdict === 'violated');
-  return {
+  const violations = run.properties.filter(({ verdict }) => verdict === 'violated');
+  const [violated] = violations;
+  const file: RunFile = {
     header: {
       counterpoint: 'run',
       version: 1,
@@ -31,6 +33,14 @@ export function runFileOf(run: Run, module?: string): RunFile {
       digest: run.digest,
     },
   };
+  const result = {
+    system: run.system,
+    verdict: run.verdict,
+    violated: violations.map(({ name }) => name),
+    outcome: run.outcome,
+    ...(run.reason === undefined ? {} : { reason: run.reason }),
+  };
+  return sealRunFile(file, result, run.end);
 }
 
 /** The property in the header of a file. An endless execution that fails stays in the last state. */

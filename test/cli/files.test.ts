@@ -140,6 +140,7 @@ describe('the schemas of files', () => {
       copies: 2,
       loopsFrom: 0,
       module: 'hash',
+      release: '0.2.0',
     };
     const { footer } = recorded(1);
     const text = [full, footer].map((line) => JSON.stringify(line)).join('\n');

@@ -300,7 +300,7 @@ const wrong: readonly (readonly [string, RegExp])[] = [
   ['replay %/bad-field.jsonl', /line 2: decision.node is 7; it must be a text/],
   ['replay %/bad-digest.jsonl', /line 2: state is "xyz"; it must be sixteen hexadecimal digits/],
   ['replay %/other-state.jsonl', /DIVERGES: .*the last state is not the recorded one/],
-  ['replay %/impossible.jsonl', /DIVERGES .*at decision 1 of 1: .*p1 is up/],
+  ['replay %/impossible.jsonl', /DIVERGES: the file was edited .*at decision 1 of 1: .*p1 is up/],
   ['replay %/no-system.jsonl', /needs its system: unknown system "three-phase-comit"/],
 ];
 

@@ -140,7 +140,9 @@ describe("replay of a user's module", () => {
     const { code, out, err } = await counterpoint(['replay', trace], { cwd: folder.path });
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(/^warning: good.ts has changed/);
-    expect(err).toMatch(/trace.jsonl DIVERGES from good.ts.* at decision \d+ of \d+: "[^\n]+\n$/);
+    expect(err).toMatch(
+      /trace.jsonl DIVERGES: good.ts has changed .* at decision \d+ of \d+: "[^\n]+\n$/,
+    );
   });
 });
 
@@ -161,6 +163,6 @@ test('a violation is reported even if its last state is written in another form 
   writeFileSync(trace, recorded.replace(/"state":"[0-9a-f]+"/, `"state":"${'0'.repeat(16)}"`));
   const { code, out } = await counterpoint(['replay', trace], { cwd: folder.path, width: 200 });
   expect(code).toBe(1);
-  expect(out).toContain('the last state is not the recorded one, so two-phase-commit/broken has');
+  expect(out).toMatch(/note: the file was edited .* the last state is not the recorded one/);
   expect(out).toContain('violated: nobody commits');
 });

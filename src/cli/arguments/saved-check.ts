@@ -1,9 +1,8 @@
 /** `--save FILE`: a check that ends early is kept there, and the same command goes on from it. */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   type CheckOptions,
@@ -13,9 +12,11 @@ import {
   type Timing,
   UserMistake,
 } from '../../index.ts';
+import { release } from '../../model/release.ts';
 import { type About, openSearchFile, SearchFileWriter } from '../files/search-file.ts';
-import { isCheckout, release } from '../release.ts';
+import { isCheckout } from '../installation.ts';
 import { loadedFiles } from './loaded-files.ts';
+import { moduleFiles, relativePath } from './module-files.ts';
 import type { NamedSystem } from './system-argument.ts';
 
 /** What is asked, as far as states and verdicts depend on it. */
@@ -119,7 +120,7 @@ function hashOf(texts: readonly (string | Buffer)[]): string {
 /** All that the states and verdicts depend on. */
 async function aboutOf(question: Question, { typed, system, module }: NamedSystem): Promise<About> {
   const { parameters, asked, scope, isToBeConfirmed } = question;
-  const about = { system: system.name, release: release() };
+  const about = { system: system.name, release };
   // It is refused with its reason when it is checked.
   if (system.kind === 'transition-system') return about;
   const instance = instantiate(system, parameters);
@@ -127,7 +128,9 @@ async function aboutOf(question: Question, { typed, system, module }: NamedSyste
   const code = createHash('sha256');
   // Predicates of built-in systems, too, may be changed in a checkout.
   code.update(textOf([instance.properties, system]));
-  if (module !== undefined) await addFiles(resolve(question.cwd, typed), code, new Set());
+  if (module !== undefined)
+    for (const text of (await moduleFiles(resolve(question.cwd, typed), relativePath)).values())
+      code.update(text);
   return {
     ...about,
     parameters: textOf(instance.parameters),
@@ -145,37 +148,4 @@ function textOf(data: unknown): string {
   return JSON.stringify(data, (_, value: unknown) =>
     typeof value === 'function' ? String(value) : value,
   );
-}
-
-const endings = [
-  '',
-  '.ts',
-  '.mts',
-  '.cts',
-  '.js',
-  '.mjs',
-  '.cjs',
-  '.json',
-  '/index.ts',
-  '/index.js',
-];
-
-/** Adds a file and all that it names by a relative path, and those name. Packages are not looked into. */
-async function addFiles(
-  path: string,
-  code: ReturnType<typeof createHash>,
-  known: Set<string>,
-): Promise<boolean> {
-  if (known.has(path)) return true;
-  const text = await readFile(path, 'utf8').catch(() => undefined);
-  if (text === undefined) return false;
-  known.add(path);
-  code.update(text);
-  for (const [, name = ''] of text.matchAll(/['"`](\.{1,2}\/[^'"`\n]+)['"`]/g)) {
-    const named = resolve(dirname(path), name);
-    // TypeScript is imported by the name of what it becomes.
-    const paths = [...endings.map((ending) => named + ending), named.replace(/js$/, 'ts')];
-    for (const one of paths) if (await addFiles(one, code, known)) break;
-  }
-  return true;
 }

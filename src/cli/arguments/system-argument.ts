@@ -1,5 +1,4 @@
 /** SYSTEM: a built-in name, a path to a module that exports `system`, or a workflow file. */
-import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -14,6 +13,7 @@ import { notRead } from '../files/reading.ts';
 import { refuseForeignModule } from '../files/text.ts';
 import { loadBuiltIn } from './built-in-system.ts';
 import { notingFiles } from './loaded-files.ts';
+import { moduleHash } from './module-files.ts';
 import { isMachineRefused, loadingMistake, withoutSystem } from './module-mistakes.ts';
 import { importTypeScript } from './typescript.ts';
 import { isWorkflowFile, namedWorkflow, undoMistake } from './workflow-argument.ts';
@@ -24,7 +24,7 @@ export interface NamedSystem {
   /** What it was loaded by, if that is not what was typed. */
   readonly loadedAs?: string;
   readonly system: AnySystem | AnyTransitionSystem;
-  /** SHA-256 of the user's module or workflow file; undefined for a built-in system. */
+  /** Hash of the user's module with its local imports, or of the workflow file; undefined for a built-in system. */
   readonly module: string | undefined;
   /** The definition that the system was made from, if it was one. */
   readonly workflow?: MachineDefinition;
@@ -86,7 +86,7 @@ async function builtIn(typed: string, cwd: string): Promise<AnySystem | AnyTrans
   }
 }
 
-/** What the user's module exports, and its SHA-256. */
+/** What the user's module exports, and its hash. */
 export async function exportsOf(
   typed: string,
   cwd: string,
@@ -100,7 +100,7 @@ export async function exportsOf(
       `${typed} is no module; a system is a file that ends in .ts, .mts, .js or .mjs and exports \`system\`, or a workflow file (.json, .yaml, .bpmn)`,
     );
   refuseForeignModule(source, typed);
-  const module = createHash('sha256').update(source).digest('hex');
+  const module = await moduleHash(path, source);
   return { exported: await loadModule(path, typed, module), module };
 }
 

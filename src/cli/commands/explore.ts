@@ -14,6 +14,7 @@ import {
 import type { SystemExport } from '../../explorer/page-file.ts';
 import { type Timing, UserMistake } from '../../index.ts';
 import { builtInSystems } from '../../patterns/registry.ts';
+import { systemOfFile, warnOfChange, withPath } from '../arguments/run-file-argument.ts';
 import {
   asMistakeOf,
   type NamedSystem,
@@ -24,7 +25,6 @@ import { isWorkflowFile, workflowModule } from '../arguments/workflow-argument.t
 import { assertWritable, readRunFile, readText, writeText } from '../files/files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { searcherOf } from '../threads/explorer-search.ts';
-import { systemOfFile, warnOfChange } from './replay.ts';
 
 export interface ExploreArguments {
   readonly set?: Readonly<Record<string, string>>;
@@ -97,7 +97,11 @@ async function openedBy(typed: string, given: ExploreArguments, io: Io): Promise
   const named = await systemOfFile(file, typed, io);
   warnOfChange(file, named, io);
   const options = { ...common, ...ofModule(named, file.header.system) };
-  const session = begun(named, (system) => openFile(system, file, options));
+  const session = begun(named, (system) =>
+    withPath(typed, io, () => openFile(system, file, options)),
+  );
+  const corrected = session.loaded?.corrected;
+  if (corrected !== undefined) io.err(`note: ${corrected.reason}\n`);
   return { named, options: { ...options, file }, session };
 }
 

@@ -1,5 +1,6 @@
 /** `run --runs N --parts DIR`: makes blocks of many runs and keeps them as files, for `merge`. */
 import { type AnySystem, UserMistake } from '../../index.ts';
+import { release } from '../../model/release.ts';
 import { blockOf, blockSize, questionOf, type Slice, Total } from '../../statistics/index.ts';
 import { situationWords } from '../arguments/run-situation.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
@@ -8,7 +9,6 @@ import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { partsJson, partsText } from '../output/parts-output.ts';
 import { exitOf } from '../output/words.ts';
-import { release } from '../release.ts';
 import { makeSlices, type Part } from '../threads/run-pool.ts';
 import { type ManyArguments, optionsOf, progressLine } from './many.ts';
 
@@ -34,7 +34,7 @@ export async function partsCommand(
   const parts = await openParts(
     given.parts,
     {
-      release: release(),
+      release,
       typed: named.typed,
       ...(named.module === undefined ? {} : { module: named.module }),
       options,

@@ -4,6 +4,8 @@
  */
 import * as v from 'valibot';
 import type { Decision, Loops, RunFooter, RunHeader, Schedule, Workload } from '../../index.ts';
+import { isRecord } from '../../model/data/forms.ts';
+import type { RecordedResult } from '../../model/relation/trace.ts';
 
 const name = v.pipe(v.string('a text'), v.nonEmpty('a text that is not empty'));
 const text = v.string('a text');
@@ -86,10 +88,17 @@ export const headerLine = v.strictObject({
   copies: v.exactOptional(ordinal),
   loopsFrom: v.exactOptional(count),
   module: v.exactOptional(text),
+  release: v.exactOptional(name),
 }) satisfies v.GenericSchema<unknown, RunHeader>;
 
 /** Every line between the first and the last. */
 export const decisionLine = v.strictObject({ atUs: v.exactOptional(count), decision });
+
+function isStates(value: unknown): boolean {
+  return (
+    isRecord(value) && Object.values(value).every((one) => one === null || typeof one === 'string')
+  );
+}
 
 /** The last line. */
 export const footerLine = v.strictObject({
@@ -97,4 +106,16 @@ export const footerLine = v.strictObject({
   suspended: v.exactOptional(v.literal(true)),
   undecided: v.exactOptional(text),
   digest: v.exactOptional(digest),
+  result: v.exactOptional(
+    v.strictObject({
+      system: name,
+      verdict: v.picklist(['holds', 'violated', 'unknown']),
+      violated: v.array(text),
+      outcome: v.exactOptional(text),
+      reason: v.exactOptional(text),
+      // v.record would drop a process named "constructor".
+      states: v.custom<RecordedResult['states']>(isStates, 'an object of state names'),
+    }),
+  ),
+  checksum: v.exactOptional(digest),
 }) satisfies v.GenericSchema<unknown, RunFooter>;

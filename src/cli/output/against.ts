@@ -2,6 +2,7 @@
 import { comparedWith, comparisonOf, nodesAfter } from '../../explorer/comparison.ts';
 import { openFile } from '../../explorer/index.ts';
 import type { AnySystem, RunFile } from '../../index.ts';
+import type { SystemSource } from '../../simulator/open-run.ts';
 import { table, wrapped } from './layout.ts';
 
 export interface AgainstJson {
@@ -18,12 +19,11 @@ export interface AgainstJson {
 /** The first decision that differs, and the nodes that end differently. Throws a UserMistake for a run of another system. */
 export function against(
   system: AnySystem,
+  source: SystemSource,
   [name, file]: readonly [string, RunFile],
   [other, otherFile]: readonly [string, RunFile],
 ) {
-  const { header } = file;
-  const named = { named: header.system, module: header.module };
-  const session = comparedWith(openFile(system, file, named), otherFile, other);
+  const session = comparedWith(openFile(system, file, source), otherFile, other);
   const beside = session.other?.session ?? session;
   const { same, sentence, here, there } = comparisonOf(session, beside);
   const last = Math.max(session.path.length, beside.path.length) - 1;

@@ -217,10 +217,6 @@ export const exitOf = { holds: 0, violated: 1, unknown: 3 } as const satisfies R
 >;
 
 export const notes = {
-  moduleChanged: (typed: string): string =>
-    `warning: ${typed} has changed since this run was recorded`,
-  moduleUnknown: (typed: string): string =>
-    `warning: the file does not say which version of ${typed} it was recorded with`,
   bug: 'this is a bug in counterpoint, please report it with the command that you ran:',
 } as const;
 

@@ -4,6 +4,7 @@ import type { Executed } from '../node/node.ts';
 import type { Schedule } from '../situation/faults.ts';
 import type { Loops } from '../situation/loops.ts';
 import type { Workload } from '../situation/scenario.ts';
+import type { Verdict } from '../system/property.ts';
 import type { Decision } from './decision.ts';
 
 /**
@@ -46,8 +47,10 @@ export interface RunHeader {
   readonly copies?: number;
   /** For an endless execution: the number of decisions before its cycle. */
   readonly loopsFrom?: number;
-  /** Hash of the user's module that defined the system. */
+  /** SHA-256 of the user's module that defined the system, followed by `+` and a hash of its local imports, if any. */
   readonly module?: string;
+  /** The version of the package that recorded the run. Absent in files of 0.1.0. */
+  readonly release?: string;
 }
 
 /** The last line of a run file. A replay compares its own result with it. */
@@ -60,6 +63,24 @@ export interface RunFooter {
   readonly undecided?: string;
   /** Digest of the whole run: draws, times, decisions and effects; only of simulated runs. */
   readonly digest?: string;
+  /** Absent in files of 0.1.0. */
+  readonly result?: RecordedResult;
+  /** Digest of the file's content, without `system` and `module` of the header. Absent in files of 0.1.0. */
+  readonly checksum?: string;
+}
+
+/** The result of a run when it was recorded. With the decisions, it shows the run without executing it. */
+export interface RecordedResult {
+  /** The name that the system declares. */
+  readonly system: string;
+  readonly verdict: Verdict;
+  /** The names of the violated properties. */
+  readonly violated: readonly string[];
+  /** How a simulated run ended, and why. */
+  readonly outcome?: string;
+  readonly reason?: string;
+  /** The last state of each process by address; null if its node is down. */
+  readonly states: Readonly<Record<string, string | null>>;
 }
 
 /** A run file. On disk it has the format JSON Lines: header, one decision in each line, footer. */

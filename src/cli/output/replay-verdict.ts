@@ -1,0 +1,57 @@
+/** The verdict of a replay, with the sentence that explains it. */
+import type { AnySystem, Property, RunFile, Verdict } from '../../index.ts';
+import type { OpenedRun } from '../../simulator/open-run.ts';
+
+export interface ReplayVerdict {
+  readonly verdict: Verdict;
+  readonly sentence: string;
+}
+
+const verdictWith = (verdict: Verdict, why: string): ReplayVerdict => ({
+  verdict,
+  sentence: `${verdict}: ${why}`,
+});
+
+/**
+ * A run can show the violation of an invariant. That a goal cannot be reached, or is never reached, is a statement
+ * about all continuations: the check made it about the state or cycle in which this run ends.
+ */
+export function replayVerdict(
+  system: AnySystem,
+  { header, decisions }: RunFile,
+  { replay, corrected }: OpenedRun,
+): ReplayVerdict {
+  if (replay !== undefined && replay.violated.length > 0)
+    return verdictWith('violated', replay.violated.join(', '));
+  if (replay === undefined || replay.trace.length < decisions.length)
+    return verdictWith('unknown', 'the current code cannot make this run');
+  if (replay.ending?.outcome === 'stuck')
+    // Corrected code may have more to do where the recording ends.
+    return corrected !== undefined && corrected.recordedVerdict !== 'violated'
+      ? verdictWith('unknown', 'the current code has not settled where the recorded run ends')
+      : verdictWith('violated', 'the run is stuck');
+  const { property: name } = header;
+  const properties = (system.properties ?? []) as readonly Property[];
+  const property = properties.find((one) => one.name === name);
+  if (name === undefined || property?.kind === 'reachable')
+    return verdictWith('holds', 'no property is violated on this path');
+  if (property === undefined)
+    return verdictWith(
+      'unknown',
+      `the file was recorded for "${name}", which "${system.name}" no longer has`,
+    );
+  if (['invariant', 'transition', 'linearizable'].includes(property.kind))
+    return verdictWith(
+      'holds',
+      `the file was recorded for "${name}", which this path no longer violates`,
+    );
+  const { origin, loopsFrom = decisions.length } = header;
+  const where =
+    loopsFrom === decisions.length
+      ? 'the state in which this path ends'
+      : `the cycle from decision ${loopsFrom + 1} on`;
+  return verdictWith(
+    'violated',
+    `${name}, as the ${origin === 'check' ? 'check' : 'run'} found of ${where}; a replay follows one path and cannot find it again`,
+  );
+}

@@ -1,0 +1,44 @@
+/** Creates run files with a version and a checksum, which tell a changed system from an edited file. */
+import { Digest } from '../data/digest.ts';
+import { release } from '../release.ts';
+import { describeValue, type View } from '../system/view.ts';
+import type { RecordedResult, RunFile } from './trace.ts';
+
+/** Adds the version of this package, the result and the checksum. Every new run file is created through this. */
+export function sealRunFile(
+  { header, decisions, footer }: RunFile,
+  result: Omit<RecordedResult, 'states'>,
+  end: View,
+): RunFile {
+  const states = Object.fromEntries(
+    end.all.map((process) => [process.address, process.up ? describeValue(process.value) : null]),
+  );
+  const file = {
+    header: { ...header, release },
+    decisions,
+    footer: { ...footer, result: { ...result, states } },
+  };
+  return { ...file, footer: { ...file.footer, checksum: checksumOf(file) } };
+}
+
+/** Whether the content differs from what was written. Always false for files of 0.1.0, which have no checksum. */
+export function failsChecksum(file: RunFile): boolean {
+  const { header, footer } = file;
+  if (header.release === undefined && footer.checksum === undefined) return false;
+  return footer.checksum !== checksumOf(file);
+}
+
+/** Ignores key order, and the location of the system: a module can be moved, and links leave it out. */
+function checksumOf({ header, decisions, footer }: RunFile): string {
+  const { system: _system, module: _module, ...question } = header;
+  const { checksum: _checksum, ...end } = footer;
+  const digest = new Digest();
+  for (const line of [question, ...decisions, end]) digest.text(JSON.stringify(line, sortKeys));
+  return digest.hex();
+}
+
+function sortKeys(_key: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+}

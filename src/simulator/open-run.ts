@@ -1,0 +1,147 @@
+/**
+ * Opens a stored run file with today's code. If the run no longer replays exactly, this finds the cause: an edited
+ * file and a changed module are errors, while a run that an upgrade of this package changed opens with a note.
+ */
+import { isUserMistake, UserMistake } from '../model/data/errors.ts';
+import { failsChecksum } from '../model/relation/run-checksum.ts';
+import type { RunFile } from '../model/relation/trace.ts';
+import { release } from '../model/release.ts';
+import type { Property, Verdict } from '../model/system/property.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import { contradictsSeed } from './recorded-run.ts';
+import { type Divergence, type Replay, replayPrefix } from './replay.ts';
+
+export interface OpenedRun {
+  /** The decisions that are still possible. Undefined if the system no longer starts as the header asks. */
+  readonly replay: Replay | undefined;
+  /** Why the replay is not the recorded run; undefined if it is. */
+  readonly note: string | undefined;
+  /** Present if the cause is a change of this package. */
+  readonly corrected: Correction | undefined;
+}
+
+export interface Correction {
+  readonly reason: string;
+  readonly recordedVerdict: Verdict;
+  /** The first decision that is no longer possible, counted from 1; null if only the last state differs. */
+  readonly divergesAt: number | null;
+}
+
+/** Where the system was loaded from. */
+export interface SystemSource {
+  /** A built-in name, or the path of the user's module. */
+  readonly named: string;
+  /** See `RunHeader.module`. */
+  readonly module: string | undefined;
+}
+
+/** Throws a {@link UserMistake} if the file was edited or the user's module has changed, and the run diverges. */
+export function openRun(system: AnySystem, file: RunFile, source: SystemSource): OpenedRun {
+  const { replay, divergence } = attemptReplay(system, file);
+  if (replay?.same === true) return { replay, note: undefined, corrected: undefined };
+  const symptom = describeSymptom(file, replay, divergence);
+  const cause = userCause(system, file, source);
+  if (cause === undefined) {
+    const reason = `${upgradeCause(file, source)}: ${symptom}`;
+    const recordedVerdict = recordedVerdictOf(file, system);
+    const divergesAt = divergence?.decision ?? null;
+    return { replay, note: reason, corrected: { reason, recordedVerdict, divergesAt } };
+  }
+  // A violation that these decisions show is real, whatever has changed.
+  if (replay !== undefined && divergence === undefined && replay.violated.length > 0)
+    return { replay, note: `${cause}: ${symptom}`, corrected: undefined };
+  throw new DivergedRun(`${cause}: ${symptom}`);
+}
+
+export class DivergedRun extends UserMistake {
+  readonly detail: string;
+  readonly isEdited: boolean;
+
+  constructor(detail: string) {
+    super(`the run diverges: ${detail}`);
+    this.detail = detail;
+    this.isEdited = detail.startsWith(edited);
+  }
+}
+
+const edited = 'the file was edited or damaged';
+
+function attemptReplay(system: AnySystem, file: RunFile) {
+  try {
+    return replayPrefix(system, file);
+  } catch (error) {
+    if (!isUserMistake(error)) throw error;
+    return { replay: undefined, divergence: { decision: 1, message: error.message } };
+  }
+}
+
+function describeSymptom(
+  { decisions }: RunFile,
+  replay: Replay | undefined,
+  divergence: Divergence | undefined,
+): string {
+  if (divergence === undefined)
+    return 'every decision is possible, but the last state is not the recorded one';
+  if (replay === undefined) return `the system does not start as recorded: ${divergence.message}`;
+  return `at decision ${divergence.decision} of ${decisions.length}: ${divergence.message}`;
+}
+
+/**
+ * Built-in systems whose runs are the same in every release. Files of 0.1.0 have no checksum, but one of these that
+ * diverges must have been edited. Remove a system from here when its behaviour changes.
+ */
+const neverChanged = /^(two-phase-commit|three-phase-commit)(\/|$)/;
+
+/** The cause of a divergence, if there is evidence that it is not an upgrade. */
+function userCause(system: AnySystem, file: RunFile, source: SystemSource): string | undefined {
+  const { header, footer } = file;
+  if (failsChecksum(file)) return `${edited} (its checksum does not match)`;
+  if (header.module !== undefined) {
+    const change = moduleChange(header.module, source);
+    if (change !== undefined) return `${change} since the run was recorded`;
+  } else {
+    // Links and files written through the library name no module.
+    const recorded = footer.result?.system ?? (source.module === undefined ? header.system : null);
+    if (recorded !== null && recorded !== system.name) return `it is a run of "${recorded}"`;
+  }
+  if (header.release !== undefined) return undefined;
+  if (source.module === undefined && neverChanged.test(system.name))
+    return `${edited} ("${system.name}" has not changed)`;
+  return contradictsSeed(system, file)
+    ? `${edited} (its seed gives the recorded digest with other decisions)`
+    : undefined;
+}
+
+/** `order.ts has changed`; undefined if neither the module nor, as far as recorded, its local imports have. */
+export function moduleChange(
+  recorded: string,
+  { named, module }: SystemSource,
+): string | undefined {
+  const [file, imports] = recorded.split('+');
+  const [fileNow, importsNow] = module?.split('+') ?? [];
+  if (file !== fileNow) return `${named} has changed`;
+  if (imports === undefined || imports === importsNow) return undefined;
+  return `a file that ${named} imports has changed`;
+}
+
+/** Names the upgrade, and every other cause that the file cannot rule out. */
+function upgradeCause({ header }: RunFile, { named, module }: SystemSource): string {
+  const recordedBy = header.release ?? '0.1.0';
+  const upgrade =
+    recordedBy === release
+      ? `the run was recorded by another build of counterpoint ${release}`
+      : `counterpoint has changed between ${recordedBy}, which recorded the run, and ${release}`;
+  if (module === undefined) return `${upgrade}, and the built-in system "${named}" with it`;
+  if (header.module === undefined) return `${upgrade}, or ${named} has changed`;
+  const unchecked = header.module === module ? '' : ', but its imports were not recorded';
+  return `${upgrade} (${named} itself is unchanged${unchecked})`;
+}
+
+/** Files of 0.1.0 store no verdict. They name the violated property, and fuzzing kept only violations. */
+export function recordedVerdictOf({ header, footer }: RunFile, system?: AnySystem): Verdict {
+  if (footer.result !== undefined) return footer.result.verdict;
+  if (header.property === undefined) return header.origin === 'fuzz' ? 'violated' : 'holds';
+  const properties = (system?.properties ?? []) as readonly Property[];
+  const kind = properties.find(({ name }) => name === header.property)?.kind;
+  return kind === 'reachable' ? 'holds' : 'violated';
+}

@@ -1,0 +1,179 @@
+/** Run files after the package, the user's module or the file itself has changed. The files in stored/ are of 0.1.0. */
+import { readFileSync } from 'node:fs';
+import { afterAll, describe, expect, test } from 'vitest';
+import { parseRunFile, runFileText } from '../../src/cli/files/run-file.ts';
+import { openFile } from '../../src/explorer/index.ts';
+import { saved } from '../../src/explorer/save.ts';
+import { jumped } from '../../src/explorer/session.ts';
+import { present } from '../../src/explorer/shown.ts';
+import { type AnySystem, type RunFile, run, runFileOf } from '../../src/index.ts';
+import { failsChecksum, sealRunFile } from '../../src/model/relation/run-checksum.ts';
+import { release } from '../../src/model/release.ts';
+import { builtInSystem } from '../../src/patterns/registry.ts';
+import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
+import { counterpoint, folderWith, modules, root, words } from './terminal.ts';
+
+const folder = folderWith({});
+afterAll(() => folder.remove());
+
+const systemNamed = (name: string) => builtInSystem(name) as AnySystem;
+const read = (path: string): RunFile => parseRunFile(readFileSync(path, 'utf8'), path);
+const stored = (name: string): RunFile => read(`${root}/test/cli/stored/${name}.jsonl`);
+const command = (line: string, input = '') =>
+  counterpoint(words(line), { cwd: folder.path, width: 400, input });
+const replay = (file: RunFile, options = '') => command(`replay - ${options}`, runFileText(file));
+const replayJson = async (file: RunFile) => JSON.parse((await replay(file, '--json')).out);
+
+const paxos = run(systemNamed('paxos'), { seed: 1, trace: 'decisions' });
+const fresh = runFileOf(paxos);
+
+/** The file as 0.1.0 wrote it. */
+function legacy({ header, decisions, footer }: RunFile): RunFile {
+  const { release: _release, ...oldHeader } = header;
+  const { result: _result, checksum: _checksum, ...oldFooter } = footer;
+  return { header: oldHeader, decisions, footer: oldFooter };
+}
+
+/** An intact file, as code with other behaviour would have written it. */
+function byOtherCode(change: Partial<RunFile>): RunFile {
+  const file = { ...fresh, footer: { state: '0'.repeat(16) }, ...change };
+  return sealRunFile(file, { system: 'paxos', verdict: 'holds', violated: [] }, paxos.end);
+}
+
+test('the version in run files is that of the package', () => {
+  expect(release).toBe(JSON.parse(readFileSync(`${root}/package.json`, 'utf8')).version);
+});
+
+describe('a counterexample to Raft that a correction has made impossible', () => {
+  const file = stored('check-kv-raft');
+
+  test('replays as unknown, with its recorded verdict and decisions', async () => {
+    expect(await replayJson(file)).toMatchObject({
+      verdict: 'unknown',
+      decisions: 10,
+      same: false,
+      corrected: { recordedVerdict: 'violated', divergesAt: 9 },
+      recorded: { release: '0.1.0', decisions: file.decisions },
+    });
+  });
+
+  test('is printed whole, with the divergence marked', async () => {
+    const { code, out } = await replay(file, '--story');
+    expect(code).toBe(3);
+    expect(out.match(/^ {2,3}\d+\. [a-z]+ /gm)).toHaveLength(10);
+    expect(out).toMatch(/diverges here ---\n +9\. /);
+    expect(out).toContain('Recorded verdict: violated: acknowledged writes are kept');
+  });
+
+  test('opens in the explorer, and is saved whole', () => {
+    const session = jumped(openFile(systemNamed('kv-raft'), file), 8);
+    const { last, recorded } = present(session).shown;
+    expect([last, recorded?.divergesAt, recorded?.decisions.length]).toEqual([8, 9, 10]);
+    expect(saved(session)).toEqual(file);
+  });
+});
+
+test('a path whose last state has another digest replays with a note', async () => {
+  const { code, out } = await replay(stored('explorer-service'));
+  expect(code).toBe(0);
+  expect(out).toMatch(/note: counterpoint has changed between 0\.1\.0/);
+});
+
+test('a swarm run is recognised by its seed, whatever the digest of its last state', async () => {
+  const file = stored('run-two-phase-commit-swarm');
+  const json = await replayJson({ ...file, footer: { ...file.footer, state: '0'.repeat(16) } });
+  expect(json).toMatchObject({ verdict: 'holds', same: true });
+  expect(json).not.toHaveProperty('corrected');
+});
+
+test.each<[string, Partial<RunFile>]>([
+  ['a node', { decisions: [{ decision: { type: 'crash', node: 'gone' } }, ...fresh.decisions] }],
+  [
+    'a process',
+    {
+      decisions: [{ decision: { type: 'fire', process: 'gone', timer: 't' } }, ...fresh.decisions],
+    },
+  ],
+  ['a parameter', { header: { ...fresh.header, parameters: { gone: 1 } } }],
+])('a run opens whole although %s is gone', async (_, change) => {
+  for (const file of [byOtherCode(change), legacy(byOtherCode(change))]) {
+    const { verdict, corrected, recorded } = await replayJson(file);
+    expect([verdict, corrected.divergesAt]).toEqual(['unknown', 1]);
+    expect(corrected.reason).toContain('gone');
+    expect(recorded.decisions).toEqual(file.decisions);
+    const { shown } = present(openFile(systemNamed('paxos'), file));
+    expect(shown.recorded?.decisions).toHaveLength(file.decisions.length);
+  }
+});
+
+test('a run that ends earlier than the corrected code does is not reported as stuck', async () => {
+  const json = await replayJson(byOtherCode({ decisions: fresh.decisions.slice(0, 2) }));
+  expect(json).toMatchObject({ verdict: 'unknown', corrected: { divergesAt: null } });
+});
+
+test('the explorer follows a run of a system that reads a clock', () => {
+  const system = systemNamed('kv-raft/leases');
+  const file = runFileOf(run(system, { seed: 1, horizonMs: 400, trace: 'decisions' }));
+  const { offers } = present(openFile(system, file));
+  expect(offers.map(({ decision }) => decision)).toEqual([file.decisions[0]?.decision]);
+});
+
+describe('an edited file does not pass as corrected', () => {
+  const shortened = { ...fresh, decisions: fresh.decisions.slice(0, 2) };
+  const { checksum: _, ...unsealed } = fresh.footer;
+  const commit = stored('run-two-phase-commit-swarm');
+  test.each<[string, RunFile]>([
+    ['with decisions removed', shortened],
+    ['with its checksum removed too', { ...shortened, footer: unsealed }],
+    ['with another parameter', { ...fresh, header: { ...fresh.header, parameters: { x: 1 } } }],
+    ['with another system', { ...fresh, header: { ...fresh.header, system: 'multi-paxos' } }],
+    ['of 0.1.0, with decisions removed', legacy(shortened)],
+    ['of 0.1.0, of a system that never changed', { ...commit, footer: { state: '0'.repeat(16) } }],
+  ])('%s', async (_, file) => {
+    const { code, out, err } = await replay(file, '--json');
+    expect({ code, out }).toEqual({ code: 2, out: '' });
+    expect(err).toMatch(/DIVERGES: (the file was edited or damaged|it is a run of "paxos")/);
+  });
+
+  test('nor as recorded', async () => {
+    expect((await replay(shortened, '--recorded')).code).toBe(2);
+  });
+});
+
+test('the checksum survives the file format, a link and reordered keys', async () => {
+  const header = Object.fromEntries(Object.entries(fresh.header).reverse()) as RunFile['header'];
+  const linked = await linkedRun(await linkOf(fresh), 'paxos');
+  for (const file of [parseRunFile(runFileText(fresh), ''), linked, { ...fresh, header }])
+    expect(failsChecksum(file)).toBe(false);
+});
+
+describe("a run of the user's module", () => {
+  test('names a changed import as the cause of a divergence', async () => {
+    const main = modules.good.replace('parameters: { participants: 2 }', '...changes');
+    // Two folders, because a process imports each file once.
+    const before = folderWith({
+      'main.ts': `import { changes } from './changes.ts';${main}`,
+      'changes.ts': 'export const changes = {};',
+    });
+    await counterpoint(words('run main.ts --seed 1 --trace run.jsonl'), { cwd: before.path });
+    for (const name of ['main.ts', 'run.jsonl'])
+      folder.write(name, readFileSync(before.file(name), 'utf8'));
+    before.remove();
+    folder.write(
+      'changes.ts',
+      "export const changes = { patch: { participant: (config) => ({ ...config, initial: 'aborted' }) } };",
+    );
+    const { code, err } = await command('replay run.jsonl');
+    expect(code).toBe(2);
+    expect(err).toContain('DIVERGES: a file that main.ts imports has changed');
+  });
+
+  test('is shown by --recorded when the module is gone', async () => {
+    const file = { ...fresh, header: { ...fresh.header, system: 'gone.ts', module: 'hash' } };
+    expect((await replay(file)).err).toContain('replay - --recorded');
+    const { code, out } = await replay(file, '--recorded');
+    expect(code).toBe(3);
+    expect(out.match(/^ +\d+\. /gm)).toHaveLength(fresh.decisions.length);
+    expect(out).toMatch(/Recorded last states: .+\nRecorded verdict: holds \(outcome recovered\)/);
+  });
+});
