@@ -36,11 +36,23 @@ export interface OrderSettings extends Omit<OrchestratorsOptions, 'coordination'
   readonly orders: number;
   readonly refusedBy: string;
   readonly units: number;
+  /** Parameters of the workflow, which are not options of the orchestrators. */
+  readonly spans?: string;
+  readonly withinMs?: number;
 }
 
 /** The services, who runs the workflow of an order, and the customers. */
 export function orderNodes(
-  { coordination, clients, orders, refusedBy, units, ...options }: OrderSettings,
+  {
+    coordination,
+    clients,
+    orders,
+    refusedBy,
+    units,
+    spans: _,
+    withinMs: __,
+    ...options
+  }: OrderSettings,
   order: Composition,
 ) {
   const refusedIn = (service: string) => (input: unknown) =>
