@@ -8,20 +8,41 @@ export function seriesCsv(store: SeriesStore): string {
   for (const { labels } of store.all()) for (const name of Object.keys(labels)) names.add(name);
   names.delete(metricName);
   const columns = [...names].sort();
-  const lines = [['metric', ...columns, 'time_ms', 'value']];
+  const lines = [['metric', ...headersOf(columns).map(textCell), 'time_ms', 'value']];
   for (const { labels, timesMs, values } of store.all())
     for (const [index, value] of values.entries())
       lines.push([
-        labels[metricName] ?? '',
-        ...columns.map((name) => labels[name] ?? ''),
+        ...[metricName, ...columns].map((name) =>
+          textCell(Object.hasOwn(labels, name) ? (labels[name] ?? '') : ''),
+        ),
         String(timesMs[index]),
         value === null ? '' : numberText(value),
       ]);
-  return lines.map((cells) => `${cells.map(cell).join(',')}\n`).join('');
+  return lines.map((cells) => `${cells.join(',')}\n`).join('');
 }
 
-function cell(text: string): string {
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+/** A label whose name is taken gets the prefix `label_`. Spreadsheets and SQL ignore case in column names. */
+function headersOf(labels: readonly string[]): readonly string[] {
+  const taken = new Set(['metric', 'time_ms', 'value']);
+  const others = new Set(labels.map((label) => label.toLowerCase()));
+  return labels.map((label) => {
+    let header = label;
+    while (
+      taken.has(header.toLowerCase()) ||
+      (header !== label && others.has(header.toLowerCase()))
+    )
+      header = `label_${header}`;
+    taken.add(header.toLowerCase());
+    return header;
+  });
+}
+
+/** A leading apostrophe keeps a spreadsheet from evaluating the text (OWASP, "CSV Injection"). */
+function textCell(text: string): string {
+  const isFormula = /^['\s]*[=+\-@]/.test(text) && !/^-\d+(\.\d+)?$/.test(text);
+  const safe = isFormula ? `'${text}` : text;
+  // In many locales a spreadsheet also splits at semicolons.
+  return /[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
 /** One line for each series: `{"labels":{...},"timesMs":[...],"values":[...]}`. Numbers that JSON lacks are texts. */
