@@ -139,7 +139,10 @@ export function replayPrefix(
  * What is claimed only under a timing or without faults is judged when the file names it: the check that
  * wrote the file knew that the claim applies.
  */
-function isJudged({ claimedUnder, name }: Property, { property }: RunFile['header']): boolean {
+export function isJudged(
+  { claimedUnder, name }: Property,
+  { property }: RunFile['header'],
+): boolean {
   return claimedUnder === undefined || name === property;
 }
 

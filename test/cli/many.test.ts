@@ -16,17 +16,34 @@ afterAll(() => folder.remove());
 const line =
   'run two-phase-commit --seed 7 --runs 30 --faults swarm --set participants=2 votes=any';
 
-test.each(['run mute.ts --seed 1 --runs 2', 'fuzz mute.ts --runs 2'])(
-  '%s: a system without properties is told that nothing could be violated',
-  async (line) => {
-    const { code, out } = await counterpoint(words(line), {
-      cwd: folder.path,
-    });
-    expect(code).toBe(0);
-    expect(out).toContain('holds: the system states no property that a run could violate');
-    expect(out).not.toContain('not violated');
-  },
-);
+test.each([
+  'run mute.ts --seed 1',
+  'run mute.ts --seed 1 --runs 2',
+  'run mute.ts --seed 1 --runs 2 --parts mute',
+  'merge mute',
+  'fuzz mute.ts --runs 2',
+])('%s: a system without properties does not hold', async (line) => {
+  const { code, out } = await counterpoint(words(line), {
+    cwd: folder.path,
+  });
+  expect(code).toBe(3);
+  expect(out).toContain('unknown: no property was evaluated in');
+});
+
+test('nor does the replay of such a run', async () => {
+  await counterpoint(words('run mute.ts --seed 1 --trace mute.jsonl'), { cwd: folder.path });
+  const { code, out } = await counterpoint(['replay', 'mute.jsonl'], { cwd: folder.path });
+  expect(code).toBe(3);
+  expect(out).toContain('unknown: no property was evaluated on this path');
+});
+
+test.each([
+  ['', /^holds: .*, but 1 of 1 request got no response$/m],
+  ['--runs 3', /^holds: .*, but 3 of 3 requests got no response$/m],
+])('the verdict line counts the requests without a response: run %s', async (more, verdict) => {
+  const line = `run two-phase-commit --seed 1 --crash coordinator@before:1:PREPARE ${more}`;
+  expect((await counterpoint(words(line))).out).toMatch(verdict);
+});
 
 describe('run --runs', () => {
   test('--json is one document: outcomes, properties, figures with intervals, distributions', async () => {
@@ -68,7 +85,7 @@ describe('run --runs', () => {
       'counterpoint run two-phase-commit --seed 7 --runs 30 --set participants=2 --set votes=any --faults swarm',
     );
     expect(out).toContain('seeds 7/1 to 7/30, faults swarm');
-    expect(out).toContain('holds: not violated in these 30 runs, which says nothing about others');
+    expect(out).toMatch(/holds: not violated in these 30 runs, but \d+ of 30 requests got no/);
     expect(out).toMatch(/recovered +\d+ +[\d.]+ % +[\d.]+ % to [\d.]+ %/);
     expect(out).toMatch(/messages\.sent +[\d.]+ +[\d.]+ to [\d.]+ +\d+ to \d+ +30\n/);
     expect(out).toMatch(/latency +\d+ +([\d.]+ ms *){6}\n/);

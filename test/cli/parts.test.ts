@@ -1,5 +1,5 @@
 /** `run --parts` and `merge`: the same bytes however the runs are divided, in any order, with interruptions. */
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
@@ -127,6 +127,23 @@ describe('the parts of many runs', () => {
     expect(await counterpoint(words('merge whole'), here)).toMatchObject({
       code: 2,
       err: expect.stringContaining('block-000001.json is no block of the runs in runs.json'),
+    });
+  });
+
+  test('of other code are rejected: an imported file, or the package', async () => {
+    folder.write('limit.mjs', 'export const limit = 1;');
+    folder.write('uses.ts', "import './limit.mjs'; export { system } from './ping.ts';");
+    const call = (parts: string) =>
+      counterpoint(words(`run uses.ts --seed 1 --runs 5 --parts ${parts}`), here);
+    expect([(await call('code')).code, (await call('code')).code]).toEqual([0, 0]);
+    cpSync(folder.file('code'), folder.file('older'), { recursive: true });
+    const header = readFileSync(folder.file('older/runs.json'), 'utf8');
+    folder.write('older/runs.json', header.replace('"own":"', '"own":"0'));
+    expect((await call('older')).err).toContain('the code of Counterpoint');
+    folder.write('limit.mjs', 'export const limit = 2;');
+    expect(await call('code')).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('uses.ts or a file that it uses has changed since'),
     });
   });
 

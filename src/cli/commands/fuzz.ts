@@ -17,6 +17,7 @@ import type { KeptViolation } from '../output/fuzz-output.ts';
 import { fuzzJson, fuzzText } from '../output/fuzz-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { bar, statusLine } from '../output/progress.ts';
+import { withReportedVerdict } from '../output/run-verdict.ts';
 import { counted, exitOf, grouped } from '../output/words.ts';
 
 export interface FuzzArguments {
@@ -37,7 +38,7 @@ export async function fuzzCommand(typed: string, given: FuzzArguments, io: Io): 
   try {
     const faults = await faultsArgument(given.faults, io);
     await assertFolder(out, io);
-    const result = await fuzzed(system, given, faults, io);
+    const result = withReportedVerdict(await fuzzed(system, given, faults, io));
     const kept: KeptViolation[] = [];
     for (const violation of result.violations) {
       const runFile = withOrigin(violation.runFile, named);

@@ -2,12 +2,14 @@
 import { type AnySystem, UserMistake } from '../../index.ts';
 import { release } from '../../model/release.ts';
 import { blockOf, blockSize, questionOf, type Slice, Total } from '../../statistics/index.ts';
+import { codeFingerprint } from '../arguments/code-fingerprint.ts';
 import { situationWords } from '../arguments/run-situation.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { openParts, type Parts } from '../files/part-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { partsJson, partsText } from '../output/parts-output.ts';
+import { withReportedVerdict } from '../output/run-verdict.ts';
 import { exitOf } from '../output/words.ts';
 import { makeSlices, type Part } from '../threads/run-pool.ts';
 import { type ManyArguments, optionsOf, progressLine } from './many.ts';
@@ -37,6 +39,7 @@ export async function partsCommand(
       release,
       typed: named.typed,
       ...(named.module === undefined ? {} : { module: named.module }),
+      code: await codeFingerprint(named, io.cwd),
       options,
       question,
       properties,
@@ -76,7 +79,7 @@ export async function partsCommand(
   const total = new Total({ ...question, asked }, properties);
   const there = new Set(await parts.present());
   for (const block of blocks) if (there.has(block)) total.add(await parts.read(block));
-  const summary = total.summary();
+  const summary = withReportedVerdict(total.summary());
   const done = {
     shard,
     folder: given.parts,

@@ -21,6 +21,7 @@ import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
 import { bar, statusLine } from '../output/progress.ts';
+import { withReportedVerdict } from '../output/run-verdict.ts';
 import { unheardField, unheardIn, unheardWarning } from '../output/unheard.ts';
 import { counted, exitOf, grouped, leftToCheck } from '../output/words.ts';
 import { slicesOf } from '../threads/run-pool.ts';
@@ -57,13 +58,13 @@ export async function manyCommand(
   } finally {
     line.end();
   }
-  const many = summaryOf(system, options, slices);
+  const many = withReportedVerdict(summaryOf(system, options, slices));
   const against =
     otherSystem &&
     (others.length === 0
       ? null
       : {
-          many: summaryOf(otherSystem, options, others),
+          many: withReportedVerdict(summaryOf(otherSystem, options, others)),
           differences: differencesOf(slices, others),
         });
   const file =

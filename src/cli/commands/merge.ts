@@ -6,6 +6,7 @@ import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
 import { missingWords } from '../output/parts-output.ts';
+import { withReportedVerdict } from '../output/run-verdict.ts';
 import { exitOf } from '../output/words.ts';
 
 export interface MergeArguments {
@@ -22,7 +23,7 @@ export async function mergeCommand(
   const blocks = await present();
   const total = new Total(question, properties);
   for (const block of blocks) total.add(await read(block));
-  const many = total.summary();
+  const many = withReportedVerdict(total.summary());
   const count = Math.ceil(question.asked / blockSize);
   const there = new Set(blocks);
   const missing = Array.from({ length: count }, (_, block) => block).filter(

@@ -36,6 +36,7 @@ import { jsonDocument } from '../output/json-document.ts';
 import { workLine } from '../output/progress.ts';
 import { crashTableJson, crashTableText, pointOf, runJson, runText } from '../output/run-output.ts';
 import { runPicture } from '../output/run-picture.ts';
+import { withReportedVerdict } from '../output/run-verdict.ts';
 import { exported, traceExport } from '../output/trace-export.ts';
 import { listeningForUnheard, unheardField, unheardWarning } from '../output/unheard.ts';
 import { counted, exitOf } from '../output/words.ts';
@@ -140,14 +141,16 @@ async function oneRun(
   const options = { seed, ...situationGiven(given), ...asked };
   const isTold = given.story === true || asExport !== undefined || picture !== undefined;
   const { listener, unheard } = listeningForUnheard(system, options);
-  const done = run(system, {
-    ...settings,
-    ...options,
-    listener,
-    faults,
-    trace: isTold ? 'full' : trace === undefined ? 'off' : 'decisions',
-    histograms: hdrHistograms(),
-  });
+  const done = withReportedVerdict(
+    run(system, {
+      ...settings,
+      ...options,
+      listener,
+      faults,
+      trace: isTold ? 'full' : trace === undefined ? 'off' : 'decisions',
+      histograms: hdrHistograms(),
+    }),
+  );
   refuseUnreached(system, done, { ...settings, ...options }, faults);
   if (trace !== undefined) {
     const file = runFileOf(done, named.module);

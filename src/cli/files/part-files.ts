@@ -14,6 +14,7 @@ import {
   type ManyQuestion,
   type Named,
 } from '../../statistics/index.ts';
+import { type CodeFingerprint, changedCode } from '../arguments/code-fingerprint.ts';
 import { jsonOf } from './json.ts';
 import { exists, fileReason, type Place, readText } from './reading.ts';
 import { writeText } from './writing.ts';
@@ -25,6 +26,8 @@ export interface PartsHeader {
   /** The system as it was typed, and the hash of its module, if it has one. */
   readonly typed: string;
   readonly module?: string;
+  /** Absent in folders of 0.1.0. */
+  readonly code?: CodeFingerprint;
   readonly options: ManyOptions;
   readonly question: ManyQuestion;
   readonly properties: readonly Named[];
@@ -52,7 +55,7 @@ const headerForm = record<PartsHeader & { readonly counterpoint: 'parts'; readon
     properties: anything,
     situation: anything,
   },
-  { module: anything },
+  { module: anything, code: anything },
 );
 
 /** Opens the folder for more blocks of these runs, and makes it if there is none. */
@@ -80,7 +83,7 @@ export async function readParts(folder: string, place: Place): Promise<Parts> {
 }
 
 function refuseOthers(folder: string, there: PartsHeader, here: PartsHeader): void {
-  for (const key of ['release', 'typed', 'module', 'options', 'situation'] as const) {
+  for (const key of ['release', 'typed', 'options', 'situation'] as const) {
     const [one, other] = [there[key], here[key]].map((value) => JSON.stringify(value) ?? 'none');
     if (one === other) continue;
     const options = Object.keys({ ...there.options, ...here.options }) as (keyof ManyOptions)[];
@@ -95,6 +98,18 @@ function refuseOthers(folder: string, there: PartsHeader, here: PartsHeader): vo
       `${folder} holds parts of other runs: ${what} is ${shown(old)} there and ${shown(asked)} here; name another folder`,
     );
   }
+  const changed = here.code && changedCode(there.code ?? {}, here.code);
+  if (changed !== undefined)
+    throw new UserMistake(
+      `${folder} holds parts of other runs: ${changed === 'system' ? `${here.typed} or a file that it uses` : 'the code of Counterpoint or the version of XState'} has changed since; name another folder`,
+    );
+  if (
+    JSON.stringify([there.question, there.properties]) !==
+    JSON.stringify([here.question, here.properties])
+  )
+    throw new UserMistake(
+      `${folder} holds parts of other runs: ${here.typed} now has other parameters, faults or properties; name another folder`,
+    );
 }
 
 function partsIn(folder: string, text: string, place: Place): Parts {

@@ -6,8 +6,9 @@ import type { Io } from '../io.ts';
 import { paint, paintVerdict, table, wrapped } from './layout.ts';
 import { propertyTable } from './property-table.ts';
 import { regressionTest } from './regression-test.ts';
+import { evaluatesNothing, heldInRuns, nothingEvaluated, theseRuns } from './run-verdict.ts';
 import { steppingText } from './stepping.ts';
-import { counted, heldInRuns, leftToCheck, settings, theseRuns } from './words.ts';
+import { counted, leftToCheck, settings } from './words.ts';
 
 /** A violation and the file that it was written to. */
 export interface KeptViolation extends Violation {
@@ -82,6 +83,7 @@ function verdictWords({ verdict, properties, runs, violations }: FuzzResult): st
     case 'violated':
       return `violated in ${theseRuns(runs)}: ${counted(violations.length, 'violation')}${violations.length > 1 ? ' that differ in property or cause' : ''}`;
     case 'unknown':
+      if (evaluatesNothing(properties)) return nothingEvaluated(`in ${theseRuns(runs)}`);
       return `unknown: stopped after ${counted(runs, 'run')}, none of which violated a property`;
   }
 }

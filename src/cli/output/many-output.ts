@@ -6,14 +6,13 @@ import type { Io } from '../io.ts';
 import { paint, paintVerdict, table, wrapped } from './layout.ts';
 import { propertyTable } from './property-table.ts';
 import {
-  counted,
-  grouped,
+  evaluatesNothing,
   heldInRuns,
-  milliseconds,
-  percent,
-  settings,
+  nothingEvaluated,
+  type RequestCounts,
   theseRuns,
-} from './words.ts';
+} from './run-verdict.ts';
+import { counted, grouped, milliseconds, percent, settings } from './words.ts';
 
 /** Two systems on the same seeds. */
 export interface Against {
@@ -115,20 +114,38 @@ function opening(many: ManyRuns, { width, hasColour }: Io): readonly string[] {
   ];
 }
 
-export function verdictWords({ verdict, properties, runs, asked, violations }: ManyRuns): string {
+export function verdictWords({
+  verdict,
+  properties,
+  runs,
+  asked,
+  violations,
+  figures,
+}: ManyRuns): string {
   const stopped = runs < asked ? `; stopped, ${grouped(asked)} were asked for` : '';
   switch (verdict) {
     case 'holds':
-      return heldInRuns(properties, runs);
+      return heldInRuns(properties, runs, requestsOf(figures));
     case 'violated':
       return `violated in ${theseRuns(runs)}: ${violations.map(({ property }) => property).join(', ')}${stopped}`;
     case 'unknown':
       if (runs === 0)
         return 'unknown: stopped too early; runs are summed up in groups, and no group was complete';
+      if (runs === asked && evaluatesNothing(properties))
+        return nothingEvaluated(`in ${theseRuns(runs)}`);
       return runs < asked
         ? `unknown: stopped after ${grouped(runs)} of ${counted(asked, 'run')}, none of which violated a property`
-        : 'unknown: the budget for judging a history was spent, and nothing was violated';
+        : 'unknown: nothing was violated, but a run ended too early to tell, or the budget for a history was spent';
   }
+}
+
+/** The sums over all runs. */
+function requestsOf(figures: ManyRuns['figures']): RequestCounts {
+  const sum = (name: keyof RequestCounts): number => {
+    const { mean = 0, n = 0 } = figures[`operations.${name}`] ?? {};
+    return Math.round(mean * n);
+  };
+  return { arrived: sum('arrived'), returned: sum('returned'), errors: sum('errors') };
 }
 
 function fileWords(trace: string, file: string | undefined, width: number): string {

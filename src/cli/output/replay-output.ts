@@ -70,7 +70,11 @@ export function replayText(
         wrapped(`note: ${note}`, width, 0, 2),
     wrapped(paintVerdict(verdict, sentence, hasColour), width),
   ];
-  if (replay?.ending !== undefined && replay.violated.length === 0 && verdict !== 'unknown')
+  if (
+    replay?.ending !== undefined &&
+    replay.violated.length === 0 &&
+    (replay.same || verdict !== 'unknown')
+  )
     parts.push(
       wrapped(outcomeWords(replay.ending.outcome, replay.ending.reason, replay.end), width),
     );

@@ -1,6 +1,10 @@
 /** The verdict of a replay, with the sentence that explains it. */
 import type { AnySystem, Property, RunFile, Verdict } from '../../index.ts';
 import type { OpenedRun } from '../../simulator/open-run.ts';
+import { isJudged } from '../../simulator/replay.ts';
+import { nothingEvaluated } from './run-verdict.ts';
+
+const pathKinds = ['invariant', 'transition', 'linearizable'];
 
 export interface ReplayVerdict {
   readonly verdict: Verdict;
@@ -33,6 +37,9 @@ export function replayVerdict(
   const { property: name } = header;
   const properties = (system.properties ?? []) as readonly Property[];
   const property = properties.find((one) => one.name === name);
+  const isEvaluated = (one: Property) => pathKinds.includes(one.kind) && isJudged(one, header);
+  if (name === undefined && !properties.some(isEvaluated))
+    return { verdict: 'unknown', sentence: nothingEvaluated('on this path') };
   if (name === undefined || property?.kind === 'reachable')
     return verdictWith('holds', 'no property is violated on this path');
   if (property === undefined)
@@ -40,7 +47,7 @@ export function replayVerdict(
       'unknown',
       `the file was recorded for "${name}", which "${system.name}" no longer has`,
     );
-  if (['invariant', 'transition', 'linearizable'].includes(property.kind))
+  if (pathKinds.includes(property.kind))
     return verdictWith(
       'holds',
       `the file was recorded for "${name}", which this path no longer violates`,

@@ -11,6 +11,7 @@ import type { CrashRow } from '../../studies/crash-table.ts';
 import type { Io } from '../io.ts';
 import { paint, paintVerdict, table, wrapped } from './layout.ts';
 import { propertyTable } from './property-table.ts';
+import { runVerdictWords, violatedNames } from './run-verdict.ts';
 import { steppingText } from './stepping.ts';
 import { unstartedWords } from './unstarted.ts';
 import {
@@ -21,9 +22,7 @@ import {
   milliseconds,
   outcomeWords,
   percent,
-  runVerdictWords,
   settings,
-  violatedNames,
 } from './words.ts';
 
 /** The contract of `run --json`. */

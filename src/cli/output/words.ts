@@ -7,40 +7,11 @@ import {
   type MessageCounts,
   type Outcome,
   type PropertyVerdict,
-  type Run,
   type Verdict,
   type View,
 } from '../../index.ts';
 import { settledWords } from '../../reports/story/sentences.ts';
 import { joint, wrapped } from './layout.ts';
-
-/** What `holds` says of several runs. */
-export function heldInRuns(properties: readonly unknown[], runs: number): string {
-  return properties.length === 0
-    ? `holds: the system states no property that a run could violate, so ${theseRuns(runs)} ${runs === 1 ? 'says' : 'say'} nothing about it`
-    : `holds: not violated in ${theseRuns(runs)}, which says nothing about others`;
-}
-
-/** `this run`, `these 200 runs`. */
-export function theseRuns(runs: number): string {
-  return runs === 1 ? 'this run' : `these ${counted(runs, 'run')}`;
-}
-
-export function runVerdictWords({ verdict, properties }: Run): string {
-  if (verdict === 'holds')
-    return properties.length === 0
-      ? 'holds: the system states no property that a run could violate'
-      : 'holds: no property was violated in this run';
-  if (verdict === 'unknown')
-    return 'unknown: nothing was violated, and not everything could be judged';
-  const violated = violatedNames(properties);
-  return violated.length === 0
-    ? 'violated: the run is stuck'
-    : // A history is judged when the run is over.
-      properties.some((one) => one.verdict === 'violated' && one.kind !== 'linearizable')
-      ? `violated in this run, which ends there: ${violated.join(', ')}`
-      : `violated in this run: ${violated.join(', ')}`;
-}
 
 /** The properties that no run judged, which a table of its verdicts leaves out. */
 export function leftToCheck(
@@ -53,10 +24,6 @@ export function leftToCheck(
     .filter((name) => !judged.some((one) => one.name === name));
   if (names.length === 0) return '';
   return `\n${wrapped(`Not judged here, only by check: ${names.join(', ')}.`, width)}`;
-}
-
-export function violatedNames(properties: readonly PropertyVerdict[]): readonly string[] {
-  return properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 }
 
 export function outcomeWords(

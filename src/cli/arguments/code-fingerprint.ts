@@ -1,0 +1,74 @@
+/** Hashes of all code that a result depends on, so that `--save` and `--parts` never resume the work of other code. */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isCheckout } from '../installation.ts';
+import { loadedFiles } from './loaded-files.ts';
+import { moduleFiles, relativePath } from './module-files.ts';
+import type { NamedSystem } from './system-argument.ts';
+import { pathOf } from './workflow-argument.ts';
+
+/** No part depends on where the files are, so machines with the same files agree. */
+export interface CodeFingerprint {
+  /** The user's module and every file that it names by a relative path. */
+  readonly files: string;
+  /** One hash for each file that was loaded with the module, packages included. */
+  readonly loaded: string;
+  /** Counterpoint and the version of XState. */
+  readonly own: string;
+}
+
+export async function codeFingerprint(
+  { typed, module }: NamedSystem,
+  cwd: string,
+): Promise<CodeFingerprint> {
+  if (module === undefined) return { files: '', loaded: '', own: ownCode() };
+  const files = await moduleFiles(resolve(cwd, pathOf(typed)), relativePath);
+  return { files: hashOf([...files.values()]), loaded: loadedCode(), own: ownCode() };
+}
+
+/** Whose code has changed, if any has. */
+export function changedCode(
+  before: Partial<CodeFingerprint>,
+  now: CodeFingerprint,
+): 'system' | 'counterpoint' | undefined {
+  // Files that another command in the same process loaded later change nothing.
+  const loaded = new Set(now.loaded.split(' '));
+  const isLoaded = (before.loaded ?? '').split(' ').every((one) => one === '' || loaded.has(one));
+  if (before.files !== now.files || !isLoaded) return 'system';
+  return before.own === now.own ? undefined : 'counterpoint';
+}
+
+const ownFolder = fileURLToPath(new URL('../../', import.meta.url));
+/** The TypeScript loader is no part of the model. */
+const loaderFile = /[/\\]node_modules[/\\](tsx|esbuild)[/\\]/;
+
+function loadedCode(): string {
+  const hashes = [...loadedFiles]
+    .filter((path) => !path.startsWith(ownFolder) && !loaderFile.test(path) && existsSync(path))
+    .map((path) => hashOf([readFileSync(path)]).slice(0, 16));
+  return [...new Set(hashes)].sort().join(' ');
+}
+
+/** A package that is installed from git changes without its version number, as a checkout does. */
+function ownCode(): string {
+  const { version } = createRequire(import.meta.url)('xstate/package.json') as {
+    readonly version: string;
+  };
+  // In a checkout, another command may be rewriting the compiled files.
+  const [folder, extension] = isCheckout ? [join(ownFolder, '../src'), '.ts'] : [ownFolder, '.js'];
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((name) => name.replaceAll('\\', '/'))
+    // These folders only read arguments and write output.
+    .filter((name) => name.endsWith(extension) && !/^(cli|reports)\//.test(name))
+    .sort();
+  return hashOf([version, ...files.map((name) => readFileSync(join(folder, name)))]);
+}
+
+function hashOf(texts: readonly (string | Buffer)[]): string {
+  const hash = createHash('sha256');
+  for (const text of texts) hash.update(text);
+  return hash.digest('hex');
+}

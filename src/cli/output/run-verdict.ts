@@ -1,0 +1,78 @@
+/** The verdict line of simulated runs. It says what the runs did not show, so that `holds` is never vacuous. */
+import type { PropertyVerdict, Run, Verdict } from '../../index.ts';
+import { counted, grouped } from './words.ts';
+
+interface Verdicts {
+  readonly verdict: Verdict;
+  readonly properties: readonly PropertyVerdict[];
+}
+
+/** The result as the commands report it: `unknown` instead of `holds` if no property was evaluated. */
+export function withReportedVerdict<T extends Verdicts>(result: T): T {
+  const isVacuous = result.verdict === 'holds' && evaluatesNothing(result.properties);
+  return isVacuous ? { ...result, verdict: 'unknown' } : result;
+}
+
+/** A `reachable` property that was not reached does not count. */
+export function evaluatesNothing(properties: readonly PropertyVerdict[]): boolean {
+  return properties.every(({ kind, verdict }) => kind === 'reachable' && verdict === 'unknown');
+}
+
+/** `where` is `in this run`, `on this path`. */
+export function nothingEvaluated(where: string): string {
+  return `unknown: no property was evaluated ${where}; add an invariant, or use \`check\` for properties of all runs`;
+}
+
+export function runVerdictWords({ verdict, properties, metrics }: Run): string {
+  const unanswered = (conjunction: string) => unansweredClause(metrics.operations, conjunction);
+  if (verdict === 'holds')
+    return `holds: no property was violated in this run${unanswered('but')}${unexercisedClause(properties)}`;
+  if (verdict === 'unknown')
+    return evaluatesNothing(properties)
+      ? nothingEvaluated(`in this run${unanswered('and')}`)
+      : `unknown: nothing was violated${unanswered('but')}, and not everything could be judged`;
+  const violated = violatedNames(properties);
+  if (violated.length === 0) return `violated: the run is stuck${unanswered('and')}`;
+  // A history is evaluated when the run is over. Any other violation ends the run.
+  return properties.some((one) => one.verdict === 'violated' && one.kind !== 'linearizable')
+    ? `violated in this run, which ends there: ${violated.join(', ')}`
+    : `violated in this run: ${violated.join(', ')}`;
+}
+
+export function violatedNames(properties: readonly PropertyVerdict[]): readonly string[] {
+  return properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
+}
+
+/** What `holds` says of several runs. */
+export function heldInRuns(
+  properties: readonly PropertyVerdict[],
+  runs: number,
+  requests?: RequestCounts,
+): string {
+  const unanswered = requests === undefined ? '' : unansweredClause(requests, 'but');
+  const caveats = `${unanswered}${unexercisedClause(properties)}`;
+  return `holds: not violated in ${theseRuns(runs)}${caveats || ', which says nothing about others'}`;
+}
+
+/** `this run`, `these 200 runs`. */
+export function theseRuns(runs: number): string {
+  return runs === 1 ? 'this run' : `these ${counted(runs, 'run')}`;
+}
+
+export type RequestCounts = Pick<Run['metrics']['operations'], 'arrived' | 'returned' | 'errors'>;
+
+function unansweredClause(
+  { arrived, returned, errors }: RequestCounts,
+  conjunction: string,
+): string {
+  const open = arrived - returned - errors;
+  return open > 0
+    ? `, ${conjunction} ${grouped(open)} of ${counted(arrived, 'request')} got no response`
+    : '';
+}
+
+function unexercisedClause(properties: readonly PropertyVerdict[]): string {
+  return properties.some(({ exercised }) => exercised)
+    ? ''
+    : '; this says nothing, since the premise of no property occurred';
+}
