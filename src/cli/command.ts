@@ -1,6 +1,7 @@
 /** Runs the sub-command that is called, and reports a wrong call. */
 import { type Command, CommanderError } from 'commander';
 import { isUserMistake, UserMistake } from '../model/data/errors.ts';
+import { trackInputs } from './files/inputs.ts';
 import type { ExitCode, Io } from './io.ts';
 import { callMistake } from './mistakes.ts';
 import { notes } from './output/words.ts';
@@ -22,7 +23,7 @@ export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
   try {
     refuseEmpty(argv);
     refuseSwallowed(program, argv);
-    await program.parseAsync([...argv], { from: 'user' });
+    await trackInputs(() => program.parseAsync([...argv], { from: 'user' }));
     return code;
   } catch (error) {
     return told(error, program, argv, io);

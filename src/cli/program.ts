@@ -2,7 +2,7 @@
 import { Command, Option } from 'commander';
 import { release } from '../model/release.ts';
 import { drawing, pairs, positive, seed, shard, wholeNumber } from './arguments/arguments.ts';
-import { refuseOverwriting } from './arguments/overwriting.ts';
+import { validateFileArguments } from './arguments/file-arguments.ts';
 import type { RunArguments } from './arguments/run-situation.ts';
 import type { AlertArguments } from './commands/alerts.ts';
 import type { CheckArguments } from './commands/check.ts';
@@ -48,7 +48,7 @@ export function programOf(
       getOutHasColors: () => io.hasColour,
     })
     .addHelpText('after', () => epilogue('counterpoint', io))
-    .hook('preAction', (_, command) => refuseOverwriting(command.args, command.opts(), io.cwd));
+    .hook('preAction', (_, command) => validateFileArguments(command.args, command.opts(), io.cwd));
   const set = new Option('--set <name=value...>', 'values of parameters').argParser(pairs('--set'));
   const workload = new Option(
     '--workload <file>',

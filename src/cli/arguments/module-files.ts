@@ -1,18 +1,33 @@
 /** Finds the local files that a user's module depends on. */
 import { createHash } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { readFile, stat } from 'node:fs/promises';
+import { basename, dirname, resolve } from 'node:path';
+import { addInput, addInputSearch } from '../files/inputs.ts';
+import { loadedFiles } from './loaded-files.ts';
 
 const extensions = ['', '.ts', '.mts', '.cts', '.js', '.mjs', '.cjs', '.json'];
 const indexFiles = ['/index.ts', '/index.js'];
 
 /** A relative path after `from`, `import`, `import(` or `require(`. */
-export const relativeImport = /\b(?:from|import|require)\s*\(?\s*['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
+const relativeImport = /\b(?:from|import|require)\s*\(?\s*['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
 /** Any relative path in quotes, which includes data files that the module reads. */
 export const relativePath = /['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
 
+/** Any quoted word that may be the name of a file. */
+const fileName = /['"`](\.{1,2}\/[^'"`\n]+|[^'"`\s]+\.\w+)['"`]/g;
+
+/** Protects the module from being overwritten, with the files that it imports or names. */
+export function addModuleInputs(path: string, typed: string): void {
+  addInput(path, typed);
+  addInputSearch(async () => {
+    const named = await moduleFiles(path, fileName);
+    const files = [...named.keys(), ...loadedFiles];
+    return new Map(files.map((file) => [file, `${basename(file)}, which ${typed} uses`]));
+  });
+}
+
 /**
- * The text of the module, then of every file that it names, directly or not, by path. Packages are not searched.
+ * The text of the module, then of every file that it names, directly or not, by path. Packages and data files are not searched.
  * The first group of `reference` is the relative path.
  */
 export async function moduleFiles(
@@ -22,9 +37,12 @@ export async function moduleFiles(
   const files = new Map<string, string>();
   const add = async (path: string): Promise<boolean> => {
     if (files.has(path)) return true;
-    const text = await readFile(path, 'utf8').catch(() => undefined);
+    // A module may name a device or a pipe, which could be read forever.
+    const isFile = (await stat(path).catch(() => undefined))?.isFile() === true;
+    const text = isFile ? await readFile(path, 'utf8').catch(() => undefined) : undefined;
     if (text === undefined) return false;
     files.set(path, text);
+    if (/\.(?![cm]?[jt]sx?$)\w+$/.test(path)) return true;
     for (const [, name = ''] of text.matchAll(reference)) {
       const named = resolve(dirname(path), name);
       const candidates = [...extensions, ...indexFiles].map((ending) => named + ending);

@@ -13,7 +13,7 @@ import { notRead } from '../files/reading.ts';
 import { refuseForeignModule } from '../files/text.ts';
 import { loadBuiltIn } from './built-in-system.ts';
 import { notingFiles } from './loaded-files.ts';
-import { moduleHash } from './module-files.ts';
+import { addModuleInputs, moduleHash } from './module-files.ts';
 import { isMachineRefused, loadingMistake, withoutSystem } from './module-mistakes.ts';
 import { importTypeScript } from './typescript.ts';
 import { isWorkflowFile, namedWorkflow, undoMistake } from './workflow-argument.ts';
@@ -107,6 +107,7 @@ export async function exportsOf(
 /** JavaScript is loaded by Node itself; the hash in its address makes Node load an edited file again. */
 export async function loadModule(path: string, typed: string, hash: string): Promise<unknown> {
   const url = pathToFileURL(path).href;
+  addModuleInputs(path, typed);
   try {
     return await notingFiles(() =>
       typescript.includes(extname(path))

@@ -1,11 +1,13 @@
 /** `demo`: one run with a crash, as a story in the terminal and as a page with its picture. */
+import { readFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { run, UserMistake } from '../../index.ts';
 import { twoPhaseCommit } from '../../protocols/commit/two-phase-commit/system.ts';
 import { commitmentHues, spaceTimeSvg, story } from '../../reports/index.ts';
 import { element, escaped } from '../../reports/page/markup.ts';
 import { code, page, paragraph, scrolling, storyMarkup } from '../../reports/page/page.ts';
 import { assertWritable, writeText } from '../files/files.ts';
-import { exists, readText } from '../files/reading.ts';
+import { exists } from '../files/reading.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { paint, wrapped } from '../output/layout.ts';
 
@@ -71,7 +73,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
 /** A page that this command wrote is replaced, and no other file. */
 async function refuseForeign(out: string, io: Io): Promise<void> {
   if (!(await exists(out, io))) return;
-  const before = await readText(out, io);
+  const before = await readFile(resolve(io.cwd, out), 'utf8').catch(() => '');
   if (!before.trimEnd().endsWith(mark))
     throw new UserMistake(`${out} is there already; name another file with --out`);
 }

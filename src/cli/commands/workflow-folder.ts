@@ -1,4 +1,5 @@
 /** `workflow DIR` and `workflow FILE FILE ...`: the findings of many workflows, as a table, as JSON and as a page. */
+import { resolve } from 'node:path';
 import { isUserMistake, UserMistake } from '../../index.ts';
 import { statechart } from '../../reports/diagrams/statechart.ts';
 import { workflowPage } from '../../studies/workflows/workflow-page.ts';
@@ -13,6 +14,7 @@ import { readWorkflow } from '../../workflows/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { pathOf } from '../arguments/workflow-argument.ts';
 import { assertWritable, readText, writeText } from '../files/files.ts';
+import { addInput } from '../files/inputs.ts';
 import { type FoundFile, isFolder, workflowFilesIn } from '../files/workflow-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
@@ -95,5 +97,6 @@ async function filesOf(typed: readonly string[], io: Io): Promise<readonly Found
   for (const path of typed)
     if (await isFolder(path, io.cwd)) found.push(...(await workflowFilesIn(path, io.cwd)));
     else found.push({ path, text: await readText(pathOf(path), io) });
+  for (const { path } of found) addInput(resolve(io.cwd, pathOf(path)), path);
   return found;
 }

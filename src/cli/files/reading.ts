@@ -4,6 +4,7 @@ import { access, readFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { UserMistake } from '../../index.ts';
+import { addInput, addStandardInput } from './inputs.ts';
 import { textOf } from './text.ts';
 
 /** The folder of relative paths, and the source of `-`. */
@@ -16,6 +17,8 @@ export interface Place {
 
 /** The text of a file, or of standard input for `-`: UTF-8 or UTF-16, compressed with gzip or not. */
 export async function readText(path: string, place: Place): Promise<string> {
+  if (path === '-') addStandardInput();
+  else addInput(resolve(place.cwd ?? '.', path), `the input ${path}`);
   const given = await (path === '-'
     ? (place.readInput ?? readStandardInput)()
     : readFile(resolve(place.cwd ?? '.', path)).catch((error: unknown) => {

@@ -1,8 +1,9 @@
-/** Writes each file completely or not at all, and checks before long work whether a file can be written. */
+/** The one place that writes files: completely or not at all, and never over an input of the running command. */
 import { randomUUID } from 'node:crypto';
 import { access, constants, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { UserMistake } from '../../index.ts';
+import { inputAt } from './inputs.ts';
 import { codeOf, fileReason, isMissing, type Place } from './reading.ts';
 
 /**
@@ -10,11 +11,19 @@ import { codeOf, fileReason, isMissing, type Place } from './reading.ts';
  * old file unchanged. Throws a {@link UserMistake} with the reason if it fails.
  */
 export async function writeText(path: string, text: string, { cwd = '.' }: Place): Promise<void> {
+  await assertNotInput(resolve(cwd, path), path);
   try {
     await replaceFile(resolve(cwd, path), text);
   } catch (error) {
     throw new UserMistake(`${path} cannot be written: ${fileReason(error)}`);
   }
+}
+
+/** Throws a {@link UserMistake} if the running command reads the file at this absolute path. */
+export async function assertNotInput(path: string, name: string): Promise<void> {
+  const input = await inputAt(path);
+  if (input !== undefined)
+    throw new UserMistake(`${name} would overwrite ${input}; choose another name`);
 }
 
 async function replaceFile(path: string, text: string): Promise<void> {
@@ -45,6 +54,7 @@ async function replaceFile(path: string, text: string): Promise<void> {
  */
 export async function assertWritable(path: string, { cwd = '.' }: Place = {}): Promise<void> {
   const full = resolve(cwd, path);
+  await assertNotInput(full, path);
   const refuse = (reason: string): never => {
     throw new UserMistake(`${path} cannot be written: ${reason}`);
   };

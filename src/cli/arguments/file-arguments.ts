@@ -1,0 +1,52 @@
+/** Checks the files that a call names before any work starts. The guard itself is in files/writing.ts. */
+import { realpath } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { UserMistake } from '../../index.ts';
+import { addInput, isSameFile, statOf } from '../files/inputs.ts';
+import { assertNotInput } from '../files/writing.ts';
+
+/** The options of all commands that name a file to read, and those that name a file to write. */
+const inputs = ['faults', 'workload', 'model', 'against', 'incident', 'input', 'mocks'];
+const outputs = ['trace', 'picture', 'export', 'out', 'save', 'series'];
+
+/** Rejects an output that is also an input or another output. `words` are the positional arguments. */
+export async function validateFileArguments(
+  words: readonly string[],
+  given: Readonly<Record<string, unknown>>,
+  cwd: string,
+): Promise<void> {
+  const named = (options: readonly string[]) =>
+    options.flatMap((option) =>
+      pathsOf(given[option]).map((path) => ({ path, name: `--${option} ${path}` })),
+    );
+  // A word without an extension may be a built-in name. If it is a file, it is added when it is read.
+  for (const { path, name } of [...words.map((path) => ({ path, name: path })), ...named(inputs)])
+    if (path.includes('.')) addInput(resolve(cwd, path.replace(/#[^/\\]*$/, '')), name);
+  const written = named(outputs);
+  for (const [index, { path, name }] of written.entries()) {
+    await assertNotInput(resolve(cwd, path), name);
+    for (const other of written.slice(0, index))
+      if (await isSameOutput(resolve(cwd, path), resolve(cwd, other.path)))
+        throw new UserMistake(`${name} would overwrite ${other.name}; choose another name`);
+  }
+}
+
+/** The value of `--export` begins with the format. */
+function pathsOf(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.slice(1).map(String);
+  return typeof value === 'string' ? [value] : [];
+}
+
+async function isSameOutput(one: string, other: string): Promise<boolean> {
+  const existing = await statOf(one);
+  // Several outputs may go to a terminal or to /dev/null.
+  if (existing !== undefined) return existing.isFile() && isSameFile(existing, await statOf(other));
+  return (await futurePath(one)) === (await futurePath(other));
+}
+
+/** The canonical path of a file that does not exist yet. Windows and macOS ignore case by default. */
+async function futurePath(path: string): Promise<string> {
+  const folder = await realpath(dirname(path)).catch(() => dirname(path));
+  const full = join(folder, basename(path));
+  return ['win32', 'darwin'].includes(process.platform) ? full.toLowerCase() : full;
+}

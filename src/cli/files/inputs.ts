@@ -1,0 +1,60 @@
+/** Tracks the files that a command reads, so that writing.ts can refuse to overwrite one of them. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { type BigIntStats, fstatSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+
+interface Inputs {
+  /** The name in messages, by absolute path. */
+  readonly files: Map<string, string>;
+  /** Finds more inputs, in the same form. Called only if a file is about to be replaced. */
+  readonly searches: (() => Promise<ReadonlyMap<string, string>>)[];
+  readsStandardInput: boolean;
+}
+
+/** Empty outside a command: a program that uses `counterpoint/files` may read a file and write it back. */
+const current = new AsyncLocalStorage<Inputs>();
+
+export function trackInputs<T>(command: () => Promise<T>): Promise<T> {
+  return current.run({ files: new Map(), searches: [], readsStandardInput: false }, command);
+}
+
+/** `path` is absolute. `readText` calls this; code that reads an input in another way must call it too. */
+export function addInput(path: string, name: string): void {
+  const files = current.getStore()?.files;
+  if (files?.has(path) === false) files.set(path, name);
+}
+
+export function addInputSearch(search: Inputs['searches'][number]): void {
+  current.getStore()?.searches.push(search);
+}
+
+export function addStandardInput(): void {
+  const inputs = current.getStore();
+  if (inputs !== undefined) inputs.readsStandardInput = true;
+}
+
+/** The name of the input that is the same file as `path`, if there is one. */
+export async function inputAt(path: string): Promise<string | undefined> {
+  const inputs = current.getStore();
+  const target = inputs && (await statOf(path));
+  if (inputs === undefined || target?.isFile() !== true) return undefined;
+  const found = await Promise.all(inputs.searches.map((search) => search()));
+  for (const files of [inputs.files, ...found])
+    for (const [input, name] of files)
+      if (input === path || isSameFile(target, await statOf(input))) return name;
+  const isRedirected =
+    inputs.readsStandardInput && isSameFile(target, fstatSync(0, { bigint: true }));
+  return isRedirected ? 'standard input' : undefined;
+}
+
+export function statOf(path: string): Promise<BigIntStats | undefined> {
+  return stat(path, { bigint: true }).catch(() => undefined);
+}
+
+/** Inodes are equal through symbolic links, hard links and other spellings. Some network drives report 0 for all. */
+export function isSameFile(one: BigIntStats | undefined, other: BigIntStats | undefined): boolean {
+  if (one === undefined || other === undefined || one.ino !== other.ino) return false;
+  return one.ino === 0n
+    ? one.size === other.size && one.mtimeNs === other.mtimeNs
+    : one.dev === other.dev;
+}
