@@ -2,22 +2,24 @@
 import { type Model, refuseUnknown } from '../model.ts';
 import { type Operation, shown } from '../operation.ts';
 
-/** `add` adds its value, which may be negative, `read` answers the sum; initially 0. */
+/** `add` adds its value, which may be negative, `read` returns the sum; initially 0. A read of `nil` counts as 0. */
 export const counter: Model<number> = {
   name: 'counter',
   init: 0,
   key: ({ key }) => key,
   step: (sum, { f, input, output }) => {
     if (f === 'add') return [sum + (input as number)];
-    return output === undefined || output === sum ? [sum] : [];
+    return output === undefined || (output ?? 0) === sum ? [sum] : [];
   },
   outlook: ({ f, input, output }) => {
     if (f === 'add') return { gives: (input as number) > 0 ? 'new' : 'any' };
-    return output === undefined ? { gives: 'same' } : { needs: [output as number], gives: 'same' };
+    return output === undefined
+      ? { gives: 'same' }
+      : { needs: [(output ?? 0) as number], gives: 'same' };
   },
   refuse: ({ f, input, output }: Operation) => {
     if (f === 'add' && typeof input !== 'number') return `adds a number, not ${shown(input)}`;
-    if (f === 'read' && output !== undefined && typeof output !== 'number')
+    if (f === 'read' && output !== undefined && typeof (output ?? 0) !== 'number')
       return `answers a read with a number, not ${shown(output)}`;
     return refuseUnknown(f, ['add', 'read']);
   },
