@@ -4,6 +4,7 @@ import { validateOptions } from '../model/data/fields.ts';
 // test/model/unknown-fields.test-d.ts compares these lists with the types; importing the types would be circular.
 export const ruleOptions = {
   externalLabels: true,
+  externalUrl: true,
   lookbackMs: true,
   stepMs: true,
   version: true,
@@ -13,6 +14,7 @@ export const watchOptions = {
   everyMs: true,
   evaluateEveryMs: true,
   buckets: true,
+  evaluationOffsetMs: true,
 } as const;
 
 /** Rejects an option that no function of the monitor has. `owner` is the function that was called. */

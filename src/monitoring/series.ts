@@ -5,6 +5,10 @@ export type Labels = Readonly<Record<string, string>>;
 
 export const metricName = '__name__';
 
+/** Prometheus 3 allows any non-empty label name. */
+export const isLabelName = (name: string, version: 2 | 3): boolean =>
+  version === 3 ? name !== '' : /^[a-zA-Z_]\w*$/.test(name);
+
 /** A series. `values[i]` was sampled at `timesMs[i]`; null marks the end of a series that disappeared. */
 export interface Series {
   readonly labels: Labels;

@@ -1,4 +1,4 @@
-/** Puts a run under the eyes of alert rules: which alerts would have fired, and when. */
+/** Evaluates alert rules on a run: which alerts would have fired, and when. */
 
 import type { AnySystem } from '../model/system/system.ts';
 import { run } from '../simulator/index.ts';
@@ -13,6 +13,8 @@ import { labelsKey, SeriesStore } from './series.ts';
 export interface WatchOptions extends ScrapeOptions, RuleOptions {
   /** The time between two evaluations of the rules. Default: that between two scrapes. */
   readonly evaluateEveryMs?: number;
+  /** Each group is evaluated at this time plus or minus multiples of its interval. Default 0. */
+  readonly evaluationOffsetMs?: number;
 }
 
 /** An alert that was pending or firing for a while. */
@@ -30,8 +32,16 @@ export interface WatchedRun {
   readonly run: Run;
   readonly series: SeriesStore;
   readonly alerts: readonly AlertPeriod[];
-  /** Rules whose last evaluation failed, and why. */
-  readonly mistakes: readonly { readonly rule: Rule; readonly why: string }[];
+  /** Rules that could not be evaluated at some time, with the first error. */
+  readonly mistakes: readonly RuleError[];
+}
+
+export interface RuleError {
+  readonly rule: Rule;
+  readonly why: string;
+  /** The first and the last evaluation that failed. */
+  readonly fromMs: number;
+  readonly untilMs: number;
 }
 
 /**
@@ -85,15 +95,27 @@ export function watchSeries(
   rules: readonly RuleGroup[],
   everyMs: number,
   endMs: number,
-  options: RuleOptions = {},
+  options: WatchOptions = {},
 ): Pick<WatchedRun, 'alerts' | 'mistakes'> {
   validateWatchOptions('watchSeries', options);
-  const evaluator = new RuleEvaluator(rules, series, options);
+  const evaluator = new RuleEvaluator(rules, series, { stepMs: everyMs, ...options });
   const places = new Map(rules.flatMap((group) => group.rules).map((rule, index) => [rule, index]));
   const open = new Map<string, AlertPeriod>();
   const ended: AlertPeriod[] = [];
-  for (let atMs = 0; atMs <= endMs; atMs += everyMs) {
-    evaluator.evaluateAt(atMs);
+  const errors = new Map<Rule, RuleError>();
+  const schedule = new Map<number, RuleGroup[]>();
+  for (const group of rules)
+    for (const atMs of evaluationTimes(group.intervalMs ?? everyMs, endMs, options))
+      schedule.set(atMs, [...(schedule.get(atMs) ?? []), group]);
+  for (const [atMs, groups] of [...schedule].sort(([a], [b]) => a - b)) {
+    for (const group of groups) {
+      evaluator.evaluateGroup(group, atMs);
+      for (const rule of group.rules) {
+        const why = evaluator.mistakeOf(rule);
+        if (why !== undefined)
+          errors.set(rule, { ...(errors.get(rule) ?? { rule, why, fromMs: atMs }), untilMs: atMs });
+      }
+    }
     const now = new Set<string>();
     for (const current of evaluator.alerts()) {
       // Two rules can have alerts with the same name and labels.
@@ -110,12 +132,18 @@ export function watchSeries(
         ended.push({ ...period, endMs: atMs });
       }
   }
-  const mistakes = rules.flatMap((group) =>
-    group.rules.flatMap((rule) => {
-      const why = evaluator.mistakeOf(rule);
-      return why === undefined ? [] : [{ rule, why }];
-    }),
-  );
   const alerts = [...ended, ...open.values()].sort((a, b) => a.pendingMs - b.pendingMs);
-  return { alerts, mistakes };
+  return { alerts, mistakes: [...errors.values()] };
+}
+
+/** The times from 0 to the end at which a group with this interval is evaluated. */
+export function evaluationTimes(
+  intervalMs: number,
+  endMs: number,
+  { evaluationOffsetMs = 0 }: WatchOptions,
+): readonly number[] {
+  const times: number[] = [];
+  const firstMs = ((evaluationOffsetMs % intervalMs) + intervalMs) % intervalMs;
+  for (let atMs = firstMs; atMs <= endMs; atMs += intervalMs) times.push(atMs);
+  return times;
 }

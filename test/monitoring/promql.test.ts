@@ -85,7 +85,7 @@ describe('without promtool', () => {
 describe('an expression that is wrong is refused with the reason', () => {
   test.each([
     ['rate(x)', /must be a range vector, not an instant vector; add a range such as \[5m\]/],
-    ['raet(x[5m])', /unknown function "raet".*did you mean "rate"/],
+    ['raet(x[5m])', /raet\(\) is not supported or does not exist.*did you mean "rate"/],
     ['sum(x', /its end is missing/],
     ['1 > 2', /a comparison of two scalars needs `> bool`/],
     ['{a=""}', /a selector needs the name of a metric/],

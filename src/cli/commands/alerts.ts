@@ -1,5 +1,5 @@
 /** `alerts`: when the alert rules of a Prometheus would have fired during an incident. */
-import { dirname, join } from 'node:path';
+import { dirname, isAbsolute, join } from 'node:path';
 import { UserMistake } from '../../index.ts';
 import { suggestion } from '../../model/data/errors.ts';
 import type { Scenario } from '../../model/situation/scenario.ts';
@@ -33,6 +33,7 @@ import { incidentNames, longIncident } from '../../studies/alerts/long-incident.
 import { shellCommand } from '../arguments/arguments.ts';
 import { machinesOf, namedSystem } from '../arguments/system-argument.ts';
 import { assertWritable, readText, writeText } from '../files/files.ts';
+import { expandGlob } from '../files/globs.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { alertJson, alertText, unitTestText } from '../output/alert-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
@@ -246,10 +247,12 @@ async function unitTests(
         `${file} has rules and other files have tests; give one kind at a time`,
       );
     const rules: RuleGroup[] = [];
-    for (const named of ruleFilesOf(text)) {
-      const path = join(dirname(file), named);
-      rules.push(...readRules(await readText(path, io), path));
-    }
+    for (const named of ruleFilesOf(text, file))
+      for (const path of await expandGlob(
+        isAbsolute(named) ? named : join(dirname(file), named),
+        io,
+      ))
+        rules.push(...readRules(await readText(path, io), path));
     results.push({ file, tests: runUnitTests(text, rules) });
   }
   if (given.json === true) io.out(jsonDocument({ results }));

@@ -1,7 +1,8 @@
 /** Aggregations such as `sum by (job) (...)`. */
 import { UserMistake } from '../../model/data/errors.ts';
-import { type Labels, labelsKey, metricName } from '../series.ts';
+import { isLabelName, type Labels, labelsKey, metricName } from '../series.ts';
 import { quantileOf } from './quantiles.ts';
+import { kahan, mean } from './range-functions.ts';
 import { only, type Sample, without } from './value.ts';
 
 export interface Aggregation {
@@ -15,10 +16,13 @@ export function aggregate(
   { operator, by, labels }: Aggregation,
   samples: readonly Sample[],
   parameter: number | string | undefined,
+  version: 2 | 3,
 ): readonly Sample[] {
   const isRanked = operator === 'topk' || operator === 'bottomk';
   if (isRanked && !Number.isFinite(parameter))
     throw new UserMistake(`${operator}() needs a number of series, not ${parameter}`);
+  if (operator === 'count_values' && !isLabelName(String(parameter), version))
+    throw new UserMistake(`count_values() cannot use "${parameter}" as the name of a label`);
   const groups = new Map<string, { readonly labels: Labels; readonly members: Sample[] }>();
   for (const sample of samples) {
     const kept = by ? only(sample.labels, labels) : without(sample.labels, [...labels, metricName]);
@@ -31,16 +35,21 @@ export function aggregate(
     if (isRanked) return ranked(members, Number(parameter), operator === 'topk');
     if (operator === 'count_values') return countValues(members, kept, String(parameter));
     const values = members.map(({ value }) => value);
-    return [{ labels: kept, value: reduced(operator, values, Number(parameter)) }];
+    return [{ labels: kept, value: reduced(operator, values, Number(parameter), version) }];
   });
 }
 
-function reduced(operator: string, values: readonly number[], parameter: number): number {
+function reduced(
+  operator: string,
+  values: readonly number[],
+  parameter: number,
+  version: 2 | 3,
+): number {
   switch (operator) {
     case 'sum':
-      return values.reduce((sum, value) => sum + value, 0);
+      return version === 3 ? kahan(values) : values.reduce((sum, value) => sum + value, 0);
     case 'avg':
-      return average(values);
+      return version === 3 ? mean(values) : average(values);
     case 'count':
       return values.length;
     case 'group':
@@ -52,9 +61,9 @@ function reduced(operator: string, values: readonly number[], parameter: number)
     case 'max':
       return values.reduce((most, value) => (value > most || Number.isNaN(most) ? value : most));
     case 'stddev':
-      return Math.sqrt(variance(values));
+      return Math.sqrt(variance(values, version));
     case 'stdvar':
-      return variance(values);
+      return variance(values, version);
     case 'quantile':
       return quantileOf(parameter, values);
     default:
@@ -63,24 +72,29 @@ function reduced(operator: string, values: readonly number[], parameter: number)
 }
 
 function average(values: readonly number[]): number {
-  let mean = 0;
+  let running = 0;
   for (const [index, value] of values.entries()) {
-    if (!Number.isFinite(mean) && !Number.isNaN(mean) && (value === mean || Number.isFinite(value)))
+    if (
+      !Number.isFinite(running) &&
+      !Number.isNaN(running) &&
+      (value === running || Number.isFinite(value))
+    )
       continue;
-    mean += value / (index + 1) - mean / (index + 1);
+    running += value / (index + 1) - running / (index + 1);
   }
-  return mean;
+  return running;
 }
 
-/** Welford's algorithm. The variance of one value is 0, whatever the value. */
-function variance(values: readonly number[]): number {
-  let mean = values[0] as number;
+/** Welford's algorithm. In version 2 the variance of one value is 0, even of NaN or infinity. */
+function variance(values: readonly number[], version: 2 | 3): number {
+  if (version === 3 && !values.every(Number.isFinite)) return Number.NaN;
+  let running = values[0] as number;
   let squares = 0;
   for (let index = 1; index < values.length; index++) {
     const value = values[index] as number;
-    const delta = value - mean;
-    mean += delta / (index + 1);
-    squares += delta * (value - mean);
+    const delta = value - running;
+    running += delta / (index + 1);
+    squares += delta * (value - running);
   }
   return squares / values.length;
 }
@@ -97,8 +111,6 @@ function ranked(samples: readonly Sample[], count: number, isTop: boolean): read
 }
 
 function countValues(samples: readonly Sample[], labels: Labels, label: string): readonly Sample[] {
-  if (!/^[a-zA-Z_]\w*$/.test(label))
-    throw new UserMistake(`count_values() cannot use "${label}" as the name of a label`);
   const counts = new Map<string, number>();
   for (const { value } of samples) {
     const text = numberText(value);

@@ -8,8 +8,20 @@ import type { Expression, Selector, Shift } from './expression.ts';
 import { absentLabels, callFunction } from './functions.ts';
 import { binary } from './operators.ts';
 import { parseExpression } from './parse.ts';
-import { predictLinear, quantileOverTime, rangeFunctions } from './range-functions.ts';
+import {
+  extrapolated,
+  extrapolating,
+  predictLinear,
+  quantileOverTime,
+  rangeFunctions,
+} from './range-functions.ts';
 import { type Sample, scalarOf, type Value, vectorOf, type Window, withoutName } from './value.ts';
+import { endsOf, windowOf } from './windows.ts';
+
+type Range = Extract<Expression, { kind: 'range' }>;
+
+/** A subquery is evaluated once for each step. */
+const maxSubquerySteps = 1_000_000;
 
 export interface EvaluationOptions {
   /** How old the last sample of a series can be. Default 5 minutes. */
@@ -38,15 +50,24 @@ export function evaluate(
 ): Value {
   validateWatchOptions('evaluate', options);
   const { lookbackMs = 300_000, stepMs = 60_000, version = 2 } = options;
-  const parsed = typeof expression === 'string' ? parseExpression(expression) : expression;
-  return new Evaluation(source, { lookbackMs, stepMs, version }).at(parsed, atMs);
+  const parsed = typeof expression === 'string' ? parseExpression(expression, version) : expression;
+  return new Evaluation(source, { lookbackMs, stepMs, version }, atMs).at(parsed, atMs);
+}
+
+/** The samples of an instant vector; a scalar is one sample without labels. */
+export function instantSamples(...query: Parameters<typeof evaluate>): readonly Sample[] {
+  const value = evaluate(...query);
+  if (value.type === 'scalar') return [{ labels: {}, value: value.value }];
+  return value.type === 'vector' ? value.samples : [];
 }
 
 class Evaluation {
   readonly #source: SeriesSource;
   readonly #options: Required<EvaluationOptions>;
+  readonly #queryMs: number;
 
-  constructor(source: SeriesSource, options: Required<EvaluationOptions>) {
+  constructor(source: SeriesSource, options: Required<EvaluationOptions>, queryMs: number) {
+    this.#queryMs = queryMs;
     this.#source = source;
     this.#options = options;
   }
@@ -61,7 +82,7 @@ class Evaluation {
         return vectorOf(this.#latest(expression, atMs).map(({ sample }) => sample));
       case 'range': {
         const { selector, rangeMs } = expression;
-        const toMs = shifted(selector.shift, atMs);
+        const toMs = this.#shifted(selector.shift, atMs);
         const fromMs = toMs - rangeMs;
         const windows = this.#source
           .select(selector.matchers)
@@ -86,6 +107,7 @@ class Evaluation {
           expression,
           this.at(expression.left, atMs),
           this.at(expression.right, atMs),
+          this.#options.version,
         );
         return result.type === 'vector' ? distinct(result.samples) : result;
       }
@@ -93,7 +115,7 @@ class Evaluation {
         const of = samplesOf(this.at(expression.of, atMs));
         const parameter = expression.parameter && this.at(expression.parameter, atMs);
         const value = parameter !== undefined && 'value' in parameter ? parameter.value : undefined;
-        return vectorOf(aggregate(expression, of, value));
+        return vectorOf(aggregate(expression, of, value, this.#options.version));
       }
       case 'call':
         return this.#call(expression.name, expression.args, atMs);
@@ -103,8 +125,10 @@ class Evaluation {
   #call(name: string, args: readonly Expression[], atMs: number): Value {
     if (name === 'time') return scalarOf(atMs / 1000);
     if (name === 'pi') return scalarOf(Math.PI);
-    const [first, second] = args as [Expression, Expression?];
-    if (name === 'timestamp' && first.kind === 'selector')
+    const [first, second] = args as [Expression?, Expression?];
+    if (first?.kind === 'range' && extrapolating.includes(name))
+      return this.#extrapolated(name, first, atMs);
+    if (name === 'timestamp' && first?.kind === 'selector')
       return distinct(
         this.#latest(first, atMs).map(({ sample, timeMs }) => ({
           labels: withoutName(sample.labels),
@@ -125,15 +149,14 @@ class Evaluation {
       const isThere =
         value.type === 'matrix' ? value.windows.length > 0 : samplesOf(value).length > 0;
       if (isThere) return vectorOf([]);
-      const selector = first.kind === 'range' ? first.selector : first;
-      const labels = selector.kind === 'selector' ? absentLabels(selector.matchers) : {};
+      const selector = first?.kind === 'range' ? first.selector : first;
+      const labels = selector?.kind === 'selector' ? absentLabels(selector.matchers) : {};
       return vectorOf([{ labels, value: 1 }]);
     }
-    const matrix = value.type === 'matrix' ? value : other?.type === 'matrix' ? other : undefined;
+    const matrix = values.find((one) => one.type === 'matrix');
     if (matrix === undefined) {
-      const samples = callFunction(name, values, atMs);
-      if (samples === undefined)
-        throw new UserMistake(`the function ${name}() is not supported here`);
+      const samples = callFunction(name, values, atMs, this.#options.version);
+      if (samples === undefined) throw new UserMistake(`the function ${name}() is not supported`);
       return distinct(samples);
     }
     const { fromMs, toMs, windows } = matrix;
@@ -157,10 +180,28 @@ class Evaluation {
     return distinct(results);
   }
 
+  #shifted({ atMs, offsetMs }: Shift, nowMs: number): number {
+    return (atMs === 'query' ? this.#queryMs : (atMs ?? nowMs)) - offsetMs;
+  }
+
+  /** `rate` and its relatives read only the ends of a window, which can hold weeks of samples. */
+  #extrapolated(name: string, { selector, rangeMs }: Range, atMs: number): Value {
+    const { version } = this.#options;
+    const toMs = this.#shifted(selector.shift, atMs);
+    const bounds = { fromMs: toMs - rangeMs, toMs, version };
+    return distinct(
+      this.#source.select(selector.matchers).flatMap((series) => {
+        const ends = endsOf(series, ...this.#indexes(series, bounds.fromMs, toMs));
+        const value = extrapolated(name, ends, bounds);
+        return value === undefined ? [] : [{ labels: withoutName(series.labels), value }];
+      }),
+    );
+  }
+
   /** The last sample of each series that is not too old. */
   #latest({ matchers, shift }: Selector, atMs: number) {
     const { lookbackMs, version } = this.#options;
-    const toMs = shifted(shift, atMs);
+    const toMs = this.#shifted(shift, atMs);
     return this.#source.select(matchers).flatMap(({ labels, timesMs, values }) => {
       const index = firstAfter(timesMs, toMs) - 1;
       const timeMs = timesMs[index];
@@ -172,27 +213,27 @@ class Evaluation {
     });
   }
 
-  #window({ labels, timesMs, values }: Series, fromMs: number, toMs: number): Window {
+  /** The index of the first sample in the window, and of the first after it. */
+  #indexes({ timesMs }: Series, fromMs: number, toMs: number): readonly [number, number] {
     const first = firstAfter(timesMs, this.#options.version === 2 ? fromMs - 1 : fromMs);
-    const last = firstAfter(timesMs, toMs);
-    const times: number[] = [];
-    const found: number[] = [];
-    for (let index = first; index < last; index++) {
-      const value = values[index];
-      if (value === null || value === undefined) continue;
-      times.push(timesMs[index] as number);
-      found.push(value);
-    }
-    return { labels, timesMs: times, values: found };
+    return [first, firstAfter(timesMs, toMs)];
+  }
+
+  #window(series: Series, fromMs: number, toMs: number): Window {
+    return windowOf(series, ...this.#indexes(series, fromMs, toMs));
   }
 
   #subquery(
     { of, rangeMs, stepMs, shift }: Extract<Expression, { kind: 'subquery' }>,
     atMs: number,
   ): Value {
-    const toMs = shifted(shift, atMs);
+    const toMs = this.#shifted(shift, atMs);
     const fromMs = toMs - rangeMs;
     const step = stepMs ?? this.#options.stepMs;
+    if (rangeMs / step > maxSubquerySteps)
+      throw new UserMistake(
+        `a subquery has more than ${maxSubquerySteps} steps; use a longer step`,
+      );
     const windows = new Map<
       string,
       { labels: Window['labels']; timesMs: number[]; values: number[] }
@@ -201,10 +242,7 @@ class Evaluation {
     let time = Math.ceil(fromMs / step) * step;
     if (this.#options.version === 3 && time === fromMs) time += step;
     for (; time <= toMs; time += step) {
-      const value = this.at(of, time);
-      const samples =
-        value.type === 'scalar' ? [{ labels: {}, value: value.value }] : samplesOf(value);
-      for (const { labels, value: sampled } of samples) {
+      for (const { labels, value: sampled } of samplesOf(this.at(of, time))) {
         const key = labelsKey(labels);
         let window = windows.get(key);
         if (window === undefined) {
@@ -217,10 +255,6 @@ class Evaluation {
     }
     return { type: 'matrix', windows: [...windows.values()], fromMs, toMs };
   }
-}
-
-function shifted({ atMs, offsetMs }: Shift, nowMs: number): number {
-  return (atMs ?? nowMs) - offsetMs;
 }
 
 function samplesOf(value: Value): readonly Sample[] {

@@ -10,7 +10,8 @@ export type SetOperator = 'and' | 'or' | 'unless';
 /** When a selector is evaluated: at the time of the evaluation, or `at` a fixed one, less the offset. */
 export interface Shift {
   readonly offsetMs: number;
-  readonly atMs: number | undefined;
+  /** `query` is `@ start()` or `@ end()`: both are the time of an instant query. */
+  readonly atMs: number | 'query' | undefined;
 }
 
 /** Which series of the two sides belong together. */

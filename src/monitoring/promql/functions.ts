@@ -1,11 +1,9 @@
 /** Functions of instant vectors, such as `clamp_min(v, 0)` or `label_replace(...)`. */
 import { UserMistake } from '../../model/data/errors.ts';
-import { type Labels, labelsKey, metricName } from '../series.ts';
-import { patternOf } from './parse.ts';
+import { isLabelName, type Labels, labelsKey, metricName } from '../series.ts';
 import { type Bucket, bucketQuantile } from './quantiles.ts';
+import { compileRegex, expandGroups } from './regex.ts';
 import { only, type Sample, type Value, without, withoutName } from './value.ts';
-
-const radians = Math.PI / 180;
 
 /** Functions of each value. The results have no metric name. */
 const ofValue: Readonly<Record<string, (value: number) => number>> = {
@@ -30,8 +28,8 @@ const ofValue: Readonly<Record<string, (value: number) => number>> = {
   asinh: Math.asinh,
   acosh: Math.acosh,
   atanh: Math.atanh,
-  deg: (value) => value / radians,
-  rad: (value) => value * radians,
+  deg: (value) => (value * 180) / Math.PI,
+  rad: (value) => (value * Math.PI) / 180,
 };
 
 /** Functions of a time in seconds, in UTC. */
@@ -62,6 +60,7 @@ export function callFunction(
   name: string,
   args: readonly Value[],
   atMs: number,
+  version: 2 | 3,
 ): readonly Sample[] | undefined {
   const [first, second, third] = args;
   const samples = samplesOf(first);
@@ -94,9 +93,9 @@ export function callFunction(
     case 'histogram_quantile':
       return histogramQuantile(numberOf(first), samplesOf(second));
     case 'label_replace':
-      return labelReplace(samples, args.slice(1).map(textOf));
+      return labelReplace(samples, args.slice(1).map(textOf), version);
     case 'label_join':
-      return labelJoin(samples, args.slice(1).map(textOf));
+      return labelJoin(samples, args.slice(1).map(textOf), version);
     default:
       return undefined;
   }
@@ -121,7 +120,7 @@ function histogramQuantile(q: number, samples: readonly Sample[]): readonly Samp
     const bound = labels.le;
     const upperBound = /^\+?Inf$/i.test(bound ?? '') ? Number.POSITIVE_INFINITY : Number(bound);
     if (bound === undefined || bound === '' || Number.isNaN(upperBound)) continue;
-    const kept = without(labels, ['le', metricName]);
+    const kept = without(labels, ['le']);
     const key = labelsKey(kept);
     let group = groups.get(key);
     if (group === undefined) {
@@ -131,7 +130,7 @@ function histogramQuantile(q: number, samples: readonly Sample[]): readonly Samp
     group.buckets.push({ upperBound, count: value });
   }
   return [...groups.values()].map(({ labels, buckets }) => ({
-    labels,
+    labels: withoutName(labels),
     value: bucketQuantile(q, buckets),
   }));
 }
@@ -139,24 +138,14 @@ function histogramQuantile(q: number, samples: readonly Sample[]): readonly Samp
 function labelReplace(
   samples: readonly Sample[],
   [to = '', replacement = '', from = '', source = '']: readonly string[],
+  version: 2 | 3,
 ): readonly Sample[] {
-  refuseBadLabel('label_replace', to);
-  const pattern = patternOf(source, () => {
-    throw new UserMistake(
-      `label_replace() cannot read ${JSON.stringify(source)} as a regular expression`,
-    );
-  });
+  validateLabel('label_replace', to, version);
+  const regex = compileRegex(source, version === 3);
   return samples.map((sample) => {
-    const match = pattern.exec(sample.labels[from] ?? '');
-    if (match === null) return sample;
-    const value = replacement.replace(
-      /\$(?:\{(\w+)\}|(\w+)|(\$))/g,
-      (_, braced: string | undefined, bare: string | undefined, dollar: string | undefined) => {
-        if (dollar !== undefined) return '$';
-        const group = braced ?? bare ?? '';
-        return (/^\d+$/.test(group) ? match[Number(group)] : match.groups?.[group]) ?? '';
-      },
-    );
+    const match = regex.matcher(sample.labels[from] ?? '');
+    if (!match.matches()) return sample;
+    const value = expandGroups(replacement, regex, match);
     return { ...sample, labels: withLabel(sample.labels, to, value) };
   });
 }
@@ -164,8 +153,9 @@ function labelReplace(
 function labelJoin(
   samples: readonly Sample[],
   [to = '', separator = '', ...from]: readonly string[],
+  version: 2 | 3,
 ): readonly Sample[] {
-  refuseBadLabel('label_join', to);
+  for (const label of [to, ...from]) validateLabel('label_join', label, version);
   return samples.map((sample) => {
     const value = from.map((name) => sample.labels[name] ?? '').join(separator);
     return { ...sample, labels: withLabel(sample.labels, to, value) };
@@ -177,8 +167,8 @@ function withLabel(labels: Labels, name: string, value: string): Labels {
   return value === '' ? others : { ...others, [name]: value };
 }
 
-function refuseBadLabel(name: string, label: string): void {
-  if (!/^[a-zA-Z_]\w*$/.test(label))
+function validateLabel(name: string, label: string, version: 2 | 3): void {
+  if (!isLabelName(label, version))
     throw new UserMistake(`${name}() cannot use "${label}" as the name of a label`);
 }
 

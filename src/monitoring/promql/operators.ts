@@ -41,7 +41,7 @@ export interface Binary {
   readonly matching: Matching;
 }
 
-export function binary(binary: Binary, left: Value, right: Value): Value {
+export function binary(binary: Binary, left: Value, right: Value, version: 2 | 3): Value {
   if (left.type === 'scalar' && right.type === 'scalar')
     return scalarOf(ofNumbers(binary, left.value, right.value, left.value) as number);
   if (left.type === 'vector' && right.type === 'vector')
@@ -52,7 +52,7 @@ export function binary(binary: Binary, left: Value, right: Value): Value {
             right.samples,
             binary.matching,
           )
-        : ofVectors(binary, left.samples, right.samples),
+        : ofVectors(binary, left.samples, right.samples, version),
     );
   const { samples } = (left.type === 'vector' ? left : right) as Extract<Value, { type: 'vector' }>;
   const keepsName = binary.operator in comparison && !binary.bool;
@@ -92,6 +92,7 @@ function ofVectors(
   operation: Binary,
   left: readonly Sample[],
   right: readonly Sample[],
+  version: 2 | 3,
 ): readonly Sample[] {
   // Prometheus does not look for duplicates on one side if the other has no series.
   if (left.length === 0 || right.length === 0) return [];
@@ -118,7 +119,8 @@ function ofVectors(
     if (other === undefined) continue;
     const [a, b] = isSwapped ? [other.value, sample.value] : [sample.value, other.value];
     const value = ofNumbers(operation, a, b, a);
-    if (value === undefined) continue;
+    // Version 3 reports an ambiguous match even if the comparison filters it out.
+    if (value === undefined && version === 2) continue;
     const labels = resultLabels(sample.labels, other.labels, matching, dropsName);
     const result = matching.many === 'none' ? key : labelsKey(labels);
     if (matched.has(result))
@@ -126,7 +128,7 @@ function ofVectors(
         `\`${operator}\` finds several series for ${describeLabels(other.labels)}; say so with group_left or group_right`,
       );
     matched.add(result);
-    results.push({ labels, value });
+    if (value !== undefined) results.push({ labels, value });
   }
   return results;
 }

@@ -1,23 +1,27 @@
-/** Reads a PromQL expression. The syntax is that of the grammar which Prometheus itself uses in editors. */
+/**
+ * Parses and type-checks a PromQL expression, with the grammar that Prometheus uses in its editor. The file is long
+ * because it has one case for each kind of syntax node.
+ */
 import { parser } from '@prometheus-io/lezer-promql';
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import { type Matcher, metricName } from '../series.ts';
 import { durationMs } from './duration.ts';
 import type { Expression, Matching, Selector, Shift, ValueType } from './expression.ts';
+import { buildTree, childrenOf, operatorOf, type SyntaxNode } from './precedence.ts';
+import { fullMatcher } from './regex.ts';
 import { aggregations, signatures } from './signatures.ts';
-
-type SyntaxNode = ReturnType<typeof parser.parse>['topNode'];
 
 const known = new Map<string, Expression>();
 const knownAtMost = 10_000;
 
 /** Throws a {@link UserMistake} that names the part of the expression which is wrong. */
-export function parseExpression(text: string): Expression {
-  let expression = known.get(text);
+export function parseExpression(text: string, version: 2 | 3 = 2): Expression {
+  const key = `${version} ${text}`;
+  let expression = known.get(key);
   if (expression === undefined) {
-    expression = new Reader(text).whole();
+    expression = new Reader(text, version).whole();
     if (known.size >= knownAtMost) known.clear();
-    known.set(text, expression);
+    known.set(key, expression);
   }
   return expression;
 }
@@ -53,33 +57,45 @@ const deepest = 500;
 
 class Reader {
   readonly #text: string;
-  #depth = 0;
+  readonly #version: 2 | 3;
 
-  constructor(text: string) {
+  constructor(text: string, version: 2 | 3) {
     this.#text = text;
+    this.#version = version;
   }
 
   whole(): Expression {
-    const tree = parser.parse(this.#text);
-    let mistake: { readonly from: number } | undefined;
+    const tree = parser.parse(
+      // The grammar lacks numbers that end in a point, such as `2.`; a space keeps all positions.
+      this.#text.replace(
+        /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|(?<=\b\d+)\.(?![\w.])/g,
+        (found) => (found === '.' ? ' ' : found),
+      ),
+    );
+    let errorAt: number | undefined;
+    let depth = 0;
     tree.iterate({
       enter: (node) => {
-        if (node.type.isError) mistake ??= { from: node.from };
+        if (++depth > deepest) this.#reject(`expressions nest at most ${deepest} levels deep`);
+        if (node.type.isError) errorAt ??= node.from;
+      },
+      leave: () => {
+        depth--;
       },
     });
-    if (mistake !== undefined) this.#refuseAt(mistake.from);
+    if (errorAt !== undefined) this.#rejectAt(errorAt);
     const root = childrenOf(tree.topNode)[0];
     if (root === undefined) throw new UserMistake('the expression is empty');
     return this.#expression(root);
   }
 
-  #refuseAt(from: number): never {
+  #rejectAt(from: number): never {
     const [word = ''] = /^[\w:]+/.exec(this.#text.slice(from)) ?? [];
     const called = /([a-zA-Z_]\w*)\s*$/.exec(this.#text.slice(0, from))?.[1];
     const isCall = called !== undefined && /^\s*\(/.test(this.#text.slice(from));
     if (isCall && !(called in signatures) && !(called in aggregations))
       throw new UserMistake(
-        `unknown function "${called}" in ${this.#shown()}${suggestion(called, Object.keys({ ...signatures, ...aggregations }))}`,
+        `the function ${called}() is not supported or does not exist, in ${this.#shown()}${suggestion(called, Object.keys({ ...signatures, ...aggregations }))}`,
       );
     const place =
       from >= this.#text.trimEnd().length
@@ -93,7 +109,7 @@ class Reader {
     return `"${text.length > 100 ? `${text.slice(0, 100)}...` : text}"`;
   }
 
-  #refuse(why: string): never {
+  #reject(why: string): never {
     throw new UserMistake(`${why}, in ${this.#shown()}`);
   }
 
@@ -101,108 +117,110 @@ class Reader {
     return this.#text.slice(from, to);
   }
 
-  #expression(node: SyntaxNode): Expression {
-    if (++this.#depth > deepest) this.#refuse(`expressions nest at most ${deepest} levels deep`);
-    try {
-      return this.#read(node);
-    } finally {
-      this.#depth--;
-    }
+  #expression(root: SyntaxNode): Expression {
+    return buildTree<Expression>(root, this.#text, {
+      operand: (node) => this.#operand(node),
+      prefix: (node, of) => this.#signed(node, of),
+      suffix: (node, of, inner) => this.#suffixed(node, of, inner),
+      infix: (node, left, right) => this.#binary(node, left, right),
+    });
   }
 
-  #read(node: SyntaxNode): Expression {
+  #operand(node: SyntaxNode): Expression {
     const children = childrenOf(node);
-    const [first] = children;
     switch (node.name) {
       case 'ParenExpr':
-        return this.#expression(first as SyntaxNode);
+        return this.#expression(children[0] as SyntaxNode);
       case 'NumberDurationLiteral':
-        return { kind: 'number', value: this.#number(this.#textOf(node)) };
+        return { kind: 'number', value: this.#number(this.#textOf(node).replace(/^[-+]\s*/, '')) };
       case 'StringLiteral':
-        return { kind: 'string', value: stringOf(this.#textOf(node)) };
+        return { kind: 'string', value: this.#string(this.#textOf(node)) };
       case 'VectorSelector':
         return { kind: 'selector', matchers: this.#matchers(children), shift: unshifted };
-      case 'MatrixSelector': {
-        const selector = this.#expression(first as SyntaxNode) as Selector;
-        return { kind: 'range', selector, rangeMs: this.#positive(children[1] as SyntaxNode) };
-      }
-      case 'SubqueryExpr': {
-        const [of, range, step] = children as [SyntaxNode, SyntaxNode, SyntaxNode?];
-        const inner = this.#expression(of);
-        if (typeOf(inner) !== 'vector' && typeOf(inner) !== 'scalar')
-          this.#refuse(`a subquery needs an instant vector, not ${words[typeOf(inner)]}`);
-        return {
-          kind: 'subquery',
-          of: inner,
-          rangeMs: this.#positive(range),
-          stepMs: step === undefined ? undefined : this.#positive(step),
-          shift: unshifted,
-        };
-      }
-      case 'OffsetExpr': {
-        const last = children.at(-1) as SyntaxNode;
-        const text = this.#textOf(last).replace(/\s/g, '');
-        const ms = this.#duration(text.replace(/^[-+]/, ''));
-        const offsetMs = text.startsWith('-') ? -ms : ms;
-        return this.#shifted(this.#expression(first as SyntaxNode), { offsetMs });
-      }
-      case 'StepInvariantExpr': {
-        const last = children.at(-1) as SyntaxNode;
-        if (last.name !== 'NumberDurationLiteral')
-          this.#refuse('`@ start()` and `@ end()` need a range of times; give a time in seconds');
-        const atMs = Math.round(this.#number(this.#textOf(last)) * 1000);
-        return this.#shifted(this.#expression(first as SyntaxNode), { atMs });
-      }
-      case 'UnaryExpr': {
-        const of = this.#expression(children[1] as SyntaxNode);
-        if (typeOf(of) !== 'scalar' && typeOf(of) !== 'vector')
-          this.#refuse(`a sign needs a scalar or an instant vector, not ${words[typeOf(of)]}`);
-        return this.#textOf(first as SyntaxNode) === '-' ? { kind: 'negative', of } : of;
-      }
-      case 'BinaryExpr':
-        return this.#binary(children);
       case 'AggregateExpr':
         return this.#aggregation(children);
       case 'FunctionCall':
         return this.#call(children);
       default:
-        return this.#refuse(`\`${this.#textOf(node)}\` is not supported here`);
+        return this.#reject(`\`${this.#textOf(node)}\` is not supported`);
     }
   }
 
-  #binary(children: readonly SyntaxNode[]): Expression {
-    const operands = children.filter(
-      ({ name }) => !/^(BoolModifier|MatchingModifierClause|FillModifier)$/.test(name),
-    );
-    const [leftNode, operatorNode, rightNode] = operands as [SyntaxNode, SyntaxNode, SyntaxNode];
-    const operator = this.#textOf(operatorNode).toLowerCase() as 'and';
-    const left = this.#expression(leftNode);
-    const right = this.#expression(rightNode);
+  #signed(node: SyntaxNode, of: Expression): Expression {
+    if (typeOf(of) !== 'scalar' && typeOf(of) !== 'vector')
+      this.#reject(`a sign needs a scalar or an instant vector, not ${words[typeOf(of)]}`);
+    if (!this.#textOf(node).startsWith('-')) return of;
+    return of.kind === 'number' ? { kind: 'number', value: -of.value } : { kind: 'negative', of };
+  }
+
+  #suffixed(node: SyntaxNode, of: Expression, inner: SyntaxNode): Expression {
+    const [, first, second] = childrenOf(node) as [SyntaxNode, SyntaxNode, SyntaxNode?];
+    if (node.name === 'SubqueryExpr') {
+      if (typeOf(of) !== 'vector')
+        this.#reject(`a subquery needs an instant vector, not ${words[typeOf(of)]}`);
+      const stepMs = second === undefined ? undefined : this.#positive(second);
+      return { kind: 'subquery', of, rangeMs: this.#positive(first), stepMs, shift: unshifted };
+    }
+    if (node.name === 'MatrixSelector') {
+      if (inner.name !== 'VectorSelector')
+        this.#reject('a range belongs directly after a selector; a subquery is written [5m:]');
+      return { kind: 'range', selector: of as Selector, rangeMs: this.#positive(first) };
+    }
+    const target = of.kind === 'range' ? of.selector : of;
+    if (inner.name === 'ParenExpr' || (target.kind !== 'selector' && target.kind !== 'subquery'))
+      this.#reject('`offset` and `@` belong directly after a selector or a subquery');
+    const shift = this.#shift(node, target.shift);
+    return of.kind === 'range'
+      ? { ...of, selector: { ...of.selector, shift } }
+      : { ...target, shift };
+  }
+
+  #shift(node: SyntaxNode, { offsetMs, atMs }: Shift): Shift {
+    const last = childrenOf(node).at(-1) as SyntaxNode;
+    const text = this.#textOf(last).replace(/\s/g, '');
+    const isOffset = node.name === 'OffsetExpr';
+    if (isOffset ? offsetMs !== 0 : atMs !== undefined)
+      this.#reject(`\`${isOffset ? 'offset' : '@'}\` is given twice`);
+    if (isOffset) {
+      const ms = this.#duration(text.replace(/^[-+]/, ''));
+      return { offsetMs: text.startsWith('-') ? -ms : ms, atMs };
+    }
+    if (last.name !== 'NumberDurationLiteral') return { offsetMs, atMs: 'query' };
+    const seconds = this.#number(text);
+    if (!Number.isFinite(seconds)) this.#reject(`\`@ ${text}\` is not a time`);
+    return { offsetMs, atMs: Math.round(seconds * 1000) };
+  }
+
+  #binary(node: SyntaxNode, left: Expression, right: Expression): Expression {
+    const children = childrenOf(node);
+    const operator = this.#textOf(operatorOf(node)).toLowerCase() as 'and';
+    if (!/^[-+*/%^]$|^atan2$/.test(operator) && ![...comparisons, ...sets].includes(operator))
+      this.#reject(`the operator \`${operator}\` is not supported`);
     const modifier = children.find(({ name }) => name === 'BoolModifier');
     const bool = modifier !== undefined && /bool/i.test(this.#textOf(modifier));
     const clause =
       children.find(({ name }) => name === 'MatchingModifierClause') ??
       (modifier && childrenOf(modifier).find(({ name }) => name === 'MatchingModifierClause'));
     if (children.some(({ name }) => name === 'FillModifier'))
-      this.#refuse('`fill` is not supported here');
+      this.#reject('`fill` is not supported');
     const types = [typeOf(left), typeOf(right)];
     if (types.some((type) => type !== 'scalar' && type !== 'vector'))
-      this.#refuse(
+      this.#reject(
         `\`${operator}\` needs scalars or instant vectors, not ${types.map((type) => words[type as ValueType]).join(' and ')}`,
       );
     const isComparison = comparisons.includes(operator);
     if (bool && !isComparison)
-      this.#refuse(`\`bool\` belongs to a comparison, not to \`${operator}\``);
+      this.#reject(`\`bool\` belongs to a comparison, not to \`${operator}\``);
     const hasScalar = types.includes('scalar');
     if (sets.includes(operator) && hasScalar)
-      this.#refuse(`\`${operator}\` needs two vectors, not a scalar`);
+      this.#reject(`\`${operator}\` needs two vectors, not a scalar`);
     if (isComparison && !bool && types.every((type) => type === 'scalar'))
-      this.#refuse(`a comparison of two scalars needs \`${operator} bool\``);
+      this.#reject(`a comparison of two scalars needs \`${operator} bool\``);
     if (clause !== undefined && hasScalar)
-      this.#refuse('`on` and `ignoring` need a vector on both sides');
+      this.#reject('`on` and `ignoring` need a vector on both sides');
     const matching = this.#matching(clause);
     if (sets.includes(operator) && matching.many !== 'none')
-      this.#refuse(`\`${operator}\` takes no group_left or group_right`);
+      this.#reject(`\`${operator}\` takes no group_left or group_right`);
     return { kind: 'binary', operator, left, right, bool, matching };
   }
 
@@ -220,13 +238,13 @@ class Reader {
       }
     }
     const both = matching.include.find((label) => matching.on && matching.labels.includes(label));
-    if (both !== undefined) this.#refuse(`the label ${both} stands in both \`on\` and the group`);
+    if (both !== undefined) this.#reject(`the label ${both} stands in both \`on\` and the group`);
     return matching;
   }
 
   #aggregation(children: readonly SyntaxNode[]): Expression {
     const operator = this.#textOf(children[0] as SyntaxNode).toLowerCase();
-    if (!(operator in aggregations)) this.#refuse(`\`${operator}\` is not supported here`);
+    if (!(operator in aggregations)) this.#reject(`\`${operator}\` is not supported`);
     const body = children.find(({ name }) => name === 'FunctionCallBody');
     const args = (body === undefined ? [] : childrenOf(body)).map((one) => this.#expression(one));
     const modifier = children.find(({ name }) => name === 'AggregateModifier');
@@ -247,7 +265,7 @@ class Reader {
   #call(children: readonly SyntaxNode[]): Expression {
     const name = this.#textOf(children[0] as SyntaxNode);
     const signature = signatures[name];
-    if (signature === undefined) this.#refuse(`the function ${name}() is not supported here`);
+    if (signature === undefined) this.#reject(`the function ${name}() is not supported`);
     const body = children[1];
     const args = (body === undefined ? [] : childrenOf(body)).map((one) => this.#expression(one));
     this.#checkTypes(name, args, signature.args, signature.optional);
@@ -264,7 +282,7 @@ class Reader {
       optional === Number.POSITIVE_INFINITY ? expected.length - 1 : expected.length - optional;
     const most = optional === Number.POSITIVE_INFINITY ? Number.POSITIVE_INFINITY : expected.length;
     if (args.length < least || args.length > most)
-      this.#refuse(
+      this.#reject(
         `${name}() takes ${least === most ? least : `${least} or more`} arguments, not ${args.length}`,
       );
     for (const [index, arg] of args.entries()) {
@@ -272,7 +290,7 @@ class Reader {
       const type = typeOf(arg);
       if (type === wanted) continue;
       const fix = wanted === 'matrix' && type === 'vector' ? '; add a range such as [5m]' : '';
-      this.#refuse(
+      this.#reject(
         `argument ${index + 1} of ${name}() must be ${words[wanted]}, not ${words[type]}${fix}`,
       );
     }
@@ -281,7 +299,7 @@ class Reader {
   #labels(node: SyntaxNode): readonly string[] {
     return childrenOf(node).map((label) => {
       const text = this.#textOf(label);
-      return /^["'`]/.test(text) ? stringOf(text) : text;
+      return /^["'`]/.test(text) ? this.#string(text) : text;
     });
   }
 
@@ -294,7 +312,7 @@ class Reader {
         for (const one of childrenOf(node)) {
           const parts = childrenOf(one);
           if (one.name === 'QuotedLabelName') {
-            matchers.push(this.#matcher(metricName, '=', stringOf(this.#textOf(one))));
+            matchers.push(this.#matcher(metricName, '=', this.#string(this.#textOf(one))));
             continue;
           }
           const [label, operator, value] = parts.map((part) => this.#textOf(part)) as [
@@ -302,54 +320,61 @@ class Reader {
             string,
             string,
           ];
-          const name = /^["'`]/.test(label) ? stringOf(label) : label;
-          matchers.push(this.#matcher(name, operator as '=', stringOf(value)));
+          const name = /^["'`]/.test(label) ? this.#string(label) : label;
+          matchers.push(this.#matcher(name, operator as '=', this.#string(value)));
         }
     }
     if (matchers.every(({ matches }) => matches('')))
-      this.#refuse('a selector needs the name of a metric, or a label with a value');
+      this.#reject('a selector needs the name of a metric, or a label with a value');
     return matchers;
   }
 
   #matcher(label: string, operator: Matcher['operator'], value: string): Matcher {
     if (operator === '=') return { label, operator, value, matches: (other) => other === value };
     if (operator === '!=') return { label, operator, value, matches: (other) => other !== value };
-    const pattern = patternOf(value, () =>
-      this.#refuse(`${JSON.stringify(value)} is not a regular expression`),
-    );
+    // Since version 3, `.` also matches a newline.
+    const test = fullMatcher(value, this.#version === 3);
     const wanted = operator === '=~';
-    return { label, operator, value, matches: (other) => pattern.test(other) === wanted };
+    return { label, operator, value, matches: (other) => test(other) === wanted };
   }
 
-  #shifted(of: Expression, shift: Partial<Shift>): Expression {
-    if (of.kind === 'range')
-      return { ...of, selector: { ...of.selector, shift: { ...of.selector.shift, ...shift } } };
-    if (of.kind !== 'selector' && of.kind !== 'subquery')
-      this.#refuse('`offset` and `@` belong directly behind a selector or a subquery');
-    return { ...of, shift: { ...of.shift, ...shift } };
+  #string(literal: string): string {
+    const invalid = literal.startsWith('`')
+      ? undefined
+      : literal.match(/\\[\s\S]/g)?.find((one) => !/[abfnrtvxuU0-7\\'"]/.test(one.charAt(1)));
+    if (invalid !== undefined)
+      this.#reject(`${invalid} is not an escape sequence; write \\${invalid}`);
+    return literal.startsWith('`')
+      ? literal.slice(1, -1)
+      : (stringOf(literal) ?? this.#reject(`${literal} is not valid UTF-8`));
   }
 
-  #number(text: string): number {
-    const duration =
-      /[a-z]/i.test(text) && !/^(0x|inf|nan)/i.test(text) ? durationMs(text) : undefined;
+  #number(signed: string): number {
+    if (/^[-+]/.test(signed))
+      return (signed.startsWith('-') ? -1 : 1) * this.#number(signed.slice(1).trim());
+    const text = signed.replaceAll('_', '');
+    const duration = durationMs(text);
     if (duration !== undefined) return duration / 1000;
     if (/^inf$/i.test(text)) return Number.POSITIVE_INFINITY;
     if (/^nan$/i.test(text)) return Number.NaN;
-    const value = Number(text.replaceAll('_', ''));
-    if (Number.isNaN(value)) this.#refuse(`${text} is not a number`);
+    const value = /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number(text);
+    if (Number.isNaN(value)) this.#reject(`${text} is not a number`);
     return value;
   }
 
   #duration(text: string): number {
-    const seconds = /^[\d.]+$/.test(text) ? Number(text) * 1000 : undefined;
-    const ms = durationMs(text) ?? seconds;
-    if (ms === undefined) this.#refuse(`${text} is not a duration such as 5m`);
-    return ms;
+    const ms = durationMs(text) ?? Math.round(Number(text) * 1000);
+    if (Number.isFinite(ms)) return ms;
+    return this.#reject(
+      /[-+*/%^(]/.test(text)
+        ? `the duration expression \`${text}\` is not supported`
+        : `${text} is not a duration such as 5m`,
+    );
   }
 
   #positive(node: SyntaxNode): number {
     const ms = this.#duration(this.#textOf(node));
-    if (ms <= 0) this.#refuse('a range must be longer than 0');
+    if (ms <= 0) this.#reject('a range must be longer than 0');
     return ms;
   }
 }
@@ -361,27 +386,6 @@ const words: Readonly<Record<ValueType, string>> = {
   string: 'a string',
 };
 
-function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
-  const children: SyntaxNode[] = [];
-  for (let child = node.firstChild; child !== null; child = child.nextSibling)
-    if (child.name !== 'LineComment') children.push(child);
-  return children;
-}
-
-/** A regular expression of RE2 that must match the whole text. */
-export function patternOf(source: string, refuse: () => never): RegExp {
-  // RE2 writes flags at the beginning, as in (?i)error.
-  const [, flags = '', rest = ''] = /^(?:\(\?([ims]+)\))?([\s\S]*)$/.exec(source) ?? [];
-  try {
-    return new RegExp(
-      `^(?:${rest.replaceAll('(?P<', '(?<')})$`,
-      [...new Set(`s${flags}`)].join(''),
-    );
-  } catch {
-    return refuse();
-  }
-}
-
 const escapes: Readonly<Record<string, string>> = {
   a: '\u0007',
   b: '\b',
@@ -392,16 +396,22 @@ const escapes: Readonly<Record<string, string>> = {
   v: '\v',
 };
 
-/** The value of a string literal, with the escapes of Go. */
-function stringOf(literal: string): string {
-  const inside = literal.slice(1, -1);
-  if (literal.startsWith('`')) return inside;
-  return inside.replace(
-    /\\(x[0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-7]{3}|[\s\S])/g,
-    (_, code: string) => {
-      if (/^[xuU]./.test(code)) return String.fromCodePoint(Number.parseInt(code.slice(1), 16));
-      if (/^[0-7]{3}$/.test(code)) return String.fromCharCode(Number.parseInt(code, 8));
-      return escapes[code] ?? code;
-    },
-  );
+/** The value of a quoted string with the escapes of Go; undefined if its byte escapes are not UTF-8. */
+export function stringOf(literal: string): string | undefined {
+  const pattern = /((?:\\x[0-9a-fA-F]{2}|\\[0-7]{3})+)|\\(u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[\s\S])/g;
+  try {
+    return literal.slice(1, -1).replace(pattern, (_, bytes: string | undefined, code: string) => {
+      if (bytes === undefined)
+        return code.length > 1
+          ? String.fromCodePoint(Number.parseInt(code.slice(1), 16))
+          : (escapes[code] ?? code);
+      const values = bytes
+        .split('\\')
+        .slice(1)
+        .map((one) => Number(one.startsWith('x') ? `0${one}` : `0o${one}`));
+      return new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.from(values));
+    });
+  } catch {
+    return undefined;
+  }
 }

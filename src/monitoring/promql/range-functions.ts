@@ -1,6 +1,7 @@
 /** Functions of the samples within a window, such as `rate(x[5m])`. Undefined: the series gives no result. */
 import { quantileOf } from './quantiles.ts';
 import type { Window } from './value.ts';
+import { type Ends, endsOf } from './windows.ts';
 
 /** The bounds of a window; the range is its stated length. */
 export interface Bounds {
@@ -16,9 +17,9 @@ const lastOf = (values: readonly number[]): number => values.at(-1) as number;
 const sum = (values: readonly number[]): number => kahan(values);
 
 export const rangeFunctions: Readonly<Record<string, OfWindow>> = {
-  rate: (window, bounds) => extrapolated(window, bounds, true, true),
-  increase: (window, bounds) => extrapolated(window, bounds, true, false),
-  delta: (window, bounds) => extrapolated(window, bounds, false, false),
+  rate: (window, bounds) => extrapolated('rate', endsOf(window), bounds),
+  increase: (window, bounds) => extrapolated('increase', endsOf(window), bounds),
+  delta: (window, bounds) => extrapolated('delta', endsOf(window), bounds),
   irate: (window) => instant(window, true),
   idelta: (window) => instant(window, false),
   deriv: (window) =>
@@ -43,6 +44,8 @@ export const rangeFunctions: Readonly<Record<string, OfWindow>> = {
   stdvar_over_time: ({ values }) => variance(values),
 };
 
+export const extrapolating = ['rate', 'increase', 'delta'];
+
 /** `quantile_over_time` and `predict_linear` have a parameter beside the window. */
 export function quantileOverTime({ values }: Window, q: number): number {
   return quantileOf(q, values);
@@ -58,23 +61,16 @@ export function predictLinear(window: Window, nowMs: number, seconds: number): n
  * The increase over the window, extrapolated to its edges: as far as the first and last samples are no further from
  * them than the samples from each other, and never below the zero of a counter.
  */
-function extrapolated(
-  { timesMs, values }: Window,
+export function extrapolated(
+  name: string,
+  ends: Ends | undefined,
   { fromMs, toMs, version }: Bounds,
-  isCounter: boolean,
-  isRate: boolean,
 ): number | undefined {
-  const count = values.length;
-  if (count < 2) return undefined;
-  const first = values[0] as number;
-  let increase = lastOf(values) - first;
-  if (isCounter)
-    for (let index = 1; index < count; index++) {
-      const before = values[index - 1] as number;
-      if ((values[index] as number) < before) increase += before;
-    }
-  const firstMs = timesMs[0] as number;
-  const lastMs = timesMs[count - 1] as number;
+  if (ends === undefined) return undefined;
+  const { count, first, last, firstMs, lastMs, beforeResets } = ends;
+  const isCounter = name !== 'delta';
+  let increase = last - first;
+  if (isCounter) for (const value of beforeResets) increase += value;
   const sampled = (lastMs - firstMs) / 1000;
   const between = sampled / (count - 1);
   const threshold = between * 1.1;
@@ -86,7 +82,7 @@ function extrapolated(
   if (version === 2 && toStart >= threshold) toStart = between / 2;
   if (toEnd >= threshold) toEnd = between / 2;
   const factor = (sampled + toStart + toEnd) / sampled;
-  return (increase * factor) / (isRate ? (toMs - fromMs) / 1000 : 1);
+  return increase * (name === 'rate' ? factor / ((toMs - fromMs) / 1000) : factor);
 }
 
 function instant({ timesMs, values }: Window, isRate: boolean): number | undefined {
@@ -117,7 +113,7 @@ function regression({ timesMs, values }: Window, atMs: number) {
 }
 
 /** A sum whose rounding errors do not add up (Kahan and Neumaier). */
-function kahan(values: readonly number[]): number {
+export function kahan(values: readonly number[]): number {
   let total = 0;
   let lost = 0;
   for (const value of values) {
@@ -130,7 +126,7 @@ function kahan(values: readonly number[]): number {
   return total + lost;
 }
 
-function mean(values: readonly number[]): number {
+export function mean(values: readonly number[]): number {
   const total = kahan(values);
   if (Number.isFinite(total) || values.some((value) => !Number.isFinite(value)))
     return total / values.length;

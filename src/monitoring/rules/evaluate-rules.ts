@@ -2,7 +2,7 @@
 
 import { UserMistake } from '../../model/data/errors.ts';
 import { validateWatchOptions } from '../known-options.ts';
-import { type EvaluationOptions, evaluate } from '../promql/evaluate.ts';
+import { type EvaluationOptions, instantSamples } from '../promql/evaluate.ts';
 import type { Sample } from '../promql/value.ts';
 import { withoutName } from '../promql/value.ts';
 import { type Labels, labelsKey, metricName, type SeriesStore, withoutEmpty } from '../series.ts';
@@ -62,6 +62,8 @@ export interface RuleMemory {
 export interface RuleOptions extends EvaluationOptions {
   /** Labels that the server adds to its alerts. */
   readonly externalLabels?: Labels;
+  /** The value of `$externalURL` in templates. */
+  readonly externalUrl?: string;
 }
 
 export class RuleEvaluator {
@@ -123,12 +125,16 @@ export class RuleEvaluator {
   /** Evaluates the rules of all groups that are due, in their order. A rule sees the series that earlier ones wrote at the same time. */
   evaluateAt(atMs: number): void {
     for (const group of this.#groups) {
-      const { intervalMs = 0, rules } = group;
+      const { intervalMs = 0 } = group;
       const lastMs = this.#evaluatedMs.get(group) ?? Number.NEGATIVE_INFINITY;
-      if (atMs < lastMs + intervalMs) continue;
-      this.#evaluatedMs.set(group, atMs);
-      for (const rule of rules) this.#evaluate(rule, atMs);
+      if (atMs >= lastMs + intervalMs) this.evaluateGroup(group, atMs);
     }
+  }
+
+  /** Evaluates one of the groups, whether it is due or not. */
+  evaluateGroup(group: RuleGroup, atMs: number): void {
+    this.#evaluatedMs.set(group, atMs);
+    for (const rule of group.rules) this.#evaluate(rule, group, atMs);
   }
 
   /** All alerts that are pending or firing. */
@@ -151,21 +157,23 @@ export class RuleEvaluator {
     return this.#states.get(rule)?.mistake;
   }
 
-  #evaluate(rule: Rule, atMs: number): void {
+  #evaluate(rule: Rule, { queryOffsetMs = 0, limit = 0 }: RuleGroup, atMs: number): void {
     const state = this.#states.get(rule) as RuleState;
+    const queryMs = atMs - queryOffsetMs;
     try {
-      const value = evaluate(rule.expression, this.#store, atMs, this.#options);
-      const samples =
-        value.type === 'scalar'
-          ? [{ labels: {}, value: value.value }]
-          : value.type === 'vector'
-            ? value.samples
-            : [];
+      const samples = instantSamples(rule.expression, this.#store, queryMs, this.#options);
       const series =
         rule.kind === 'record'
           ? recorded(rule, samples)
           : this.#alerted(rule, state, samples, atMs);
-      this.#write(state, series, atMs);
+      const count = rule.kind === 'record' ? series.length : state.active.size;
+      if (limit > 0 && count > limit) {
+        state.active = new Map();
+        throw new UserMistake(
+          `it has ${count} ${rule.kind === 'record' ? 'series' : 'alerts'}, more than the group's \`limit\` of ${limit}`,
+        );
+      }
+      this.#write(state, series, queryMs);
       state.mistake = undefined;
     } catch (error) {
       // As in Prometheus, a rule that fails at one time keeps its alerts and is evaluated again at the next.
@@ -220,11 +228,8 @@ export class RuleEvaluator {
       labels,
       value,
       externalLabels: this.#options.externalLabels ?? {},
-      query: (expression) => {
-        const result = evaluate(expression, this.#store, atMs, this.#options);
-        if (result.type === 'scalar') return [{ labels: {}, value: result.value }];
-        return result.type === 'vector' ? result.samples : [];
-      },
+      externalUrl: this.#options.externalUrl,
+      query: (expression) => instantSamples(expression, this.#store, atMs, this.#options),
     });
   }
 
@@ -241,7 +246,8 @@ export class RuleEvaluator {
   }
 }
 
-function recorded(rule: RecordingRule, samples: readonly Sample[]): readonly Sample[] {
+/** The samples that a recording rule writes for the result of its expression. */
+export function recorded(rule: RecordingRule, samples: readonly Sample[]): readonly Sample[] {
   const seen = new Set<string>();
   return samples.map(({ labels, value }) => {
     const own = withoutEmpty({ ...labels, ...rule.labels, [metricName]: rule.name });

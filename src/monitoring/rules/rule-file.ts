@@ -1,10 +1,10 @@
-/** Rule files of Prometheus: groups of recording rules and alert rules, in YAML. */
-import { isMap, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
-import { suggestion, UserMistake } from '../../model/data/errors.ts';
-import { legalDurationMs } from '../promql/duration.ts';
+/** Rule files of Prometheus: groups of recording and alerting rules, plain or inside Kubernetes resources. */
+import { UserMistake } from '../../model/data/errors.ts';
 import type { Expression } from '../promql/expression.ts';
 import { parseExpression, typeOf } from '../promql/parse.ts';
-import type { Labels } from '../series.ts';
+import { isLabelName, type Labels, metricName } from '../series.ts';
+import { readYaml, type YamlNode } from '../yaml-file.ts';
+import { validateTemplate } from './template.ts';
 
 export interface RecordingRule {
   readonly kind: 'record';
@@ -32,175 +32,133 @@ export interface RuleGroup {
   readonly name: string;
   /** Undefined: the interval of the evaluation. */
   readonly intervalMs: number | undefined;
+  /** The rules read the series as they were this long before the evaluation. Default 0. */
+  readonly queryOffsetMs?: number;
+  /** A rule with more series or alerts fails. Default 0: no limit. */
+  readonly limit?: number;
   readonly rules: readonly Rule[];
 }
 
-const groupFields = [
-  'name',
-  'interval',
-  'limit',
-  'query_offset',
-  'labels',
-  'rules',
-  'partial_response_strategy',
-  'source_tenants',
-];
-const ruleFields = ['record', 'alert', 'expr', 'for', 'keep_firing_for', 'labels', 'annotations'];
-
-/** Throws a {@link UserMistake} that names the line. */
-export function readRules(text: string, file: string): readonly RuleGroup[] {
-  return new RuleReader(text, file).groups();
-}
-
-class RuleReader {
-  readonly #file: string;
-  readonly #lines = new LineCounter();
-  readonly #root: Node | null;
-
-  constructor(text: string, file: string) {
-    this.#file = file;
-    const document = parseDocument(text, { lineCounter: this.#lines, uniqueKeys: true });
-    const [error] = document.errors;
-    if (error !== undefined) {
-      const { line, col } = this.#lines.linePos(error.pos[0]);
-      const [what = ''] = error.message.split(/ at line |\n/);
-      throw new UserMistake(`${file} is not YAML: ${what}, at line ${line}, column ${col}`);
-    }
-    this.#root = document.contents;
-  }
-
-  groups(): readonly RuleGroup[] {
-    // Empty, or text that is no rule file.
-    if (!isMap(this.#root))
-      throw new UserMistake(`${this.#file} has no rules; a rule file begins with \`groups:\``);
-    const root = this.#map(this.#root, 'the file', ['groups', 'namespace']);
-    // An operator for Kubernetes keeps the groups one level deeper.
-    const groups = root.get('groups', true) as Node | undefined;
-    if (!isSeq(groups))
-      this.#refuse(this.#root, 'it has no list `groups`; a rule file begins with `groups:`');
-    const found = groups.items.map((group) => this.#group(group as Node));
+/**
+ * Reads every YAML document of the text: rule files, PrometheusRule resources, and lists and ConfigMaps of them.
+ * Throws a {@link UserMistake} that names the line. `version` is the major version of Prometheus.
+ */
+export function readRules(text: string, file: string, version: 2 | 3 = 2): readonly RuleGroup[] {
+  const lists = readYaml(text, file).flatMap((document) => groupListsIn(document, file));
+  if (lists.length === 0)
+    throw new UserMistake(`${file} has no rules; a rule file begins with \`groups:\``);
+  return lists.flatMap((list) => {
     const names = new Set<string>();
-    for (const [index, { name }] of found.entries()) {
-      if (names.has(name))
-        this.#refuse(groups.items[index] as Node, `there are two groups "${name}"`);
-      names.add(name);
-    }
-    return found;
-  }
-
-  #group(node: Node): RuleGroup {
-    const group = this.#map(node, 'a group', groupFields);
-    const name = this.#text(group, 'name');
-    if (name === undefined) this.#refuse(node, 'a group has no name');
-    const interval = this.#text(group, 'interval');
-    const labels = this.#labels(group, 'labels');
-    const rules = group.get('rules', true) as Node | undefined;
-    if (rules !== undefined && !isSeq(rules) && !isEmpty(rules))
-      this.#refuse(rules, '`rules` is not a list');
-    return {
-      name,
-      intervalMs: interval === undefined ? undefined : this.#duration(group, 'interval', interval),
-      rules: isSeq(rules) ? rules.items.map((rule) => this.#rule(rule as Node, labels)) : [],
-    };
-  }
-
-  #rule(node: Node, common: Labels): Rule {
-    const rule = this.#map(node, 'a rule', ruleFields);
-    const record = this.#text(rule, 'record');
-    const alert = this.#text(rule, 'alert');
-    const name = record ?? alert;
-    if (name === undefined || (record !== undefined && alert !== undefined))
-      this.#refuse(node, 'a rule needs either `record` or `alert`');
-    const text = this.#text(rule, 'expr');
-    if (text === undefined) this.#refuse(node, `the rule ${name} has no \`expr\``);
-    const expression = this.#expression(rule, name, text);
-    const labels = { ...common, ...this.#labels(rule, 'labels') };
-    if (record !== undefined) {
-      for (const field of ['for', 'keep_firing_for', 'annotations'])
-        if (rule.has(field))
-          this.#refuse(
-            this.#at(rule, field),
-            `\`${field}\` belongs to an alert, and ${name} is a recording rule`,
-          );
-      if (!/^[a-zA-Z_:][\w:]*$/.test(record))
-        this.#refuse(node, `"${record}" is not a name for a metric`);
-      return { kind: 'record', name, text, expression, labels };
-    }
-    const durations = ['for', 'keep_firing_for'].map((field) => {
-      const given = this.#text(rule, field);
-      return given === undefined ? 0 : this.#duration(rule, field, given);
-    }) as [number, number];
-    const [forMs, keepFiringForMs] = durations;
-    const annotations = this.#labels(rule, 'annotations');
-    return { kind: 'alert', name, text, expression, forMs, keepFiringForMs, labels, annotations };
-  }
-
-  #expression(rule: YAMLMap, name: string, text: string): Expression {
-    return this.#located(this.#at(rule, 'expr'), () => {
-      const expression = parseExpression(text);
-      const type = typeOf(expression);
-      if (type !== 'vector' && type !== 'scalar')
-        throw new UserMistake(
-          `the expression of ${name} is a range of values; aggregate it, as in rate(...)`,
-        );
-      return expression;
+    return list.items().map((node) => {
+      const group = readGroup(node, version);
+      if (names.has(group.name)) node.reject(`there are two groups "${group.name}"`);
+      names.add(group.name);
+      return group;
     });
-  }
-
-  #duration(map: YAMLMap, field: string, text: string): number {
-    return this.#located(this.#at(map, field), () => legalDurationMs(text, `\`${field}\``));
-  }
-
-  #located<T>(node: Node | null | undefined, read: () => T): T {
-    try {
-      return read();
-    } catch (error) {
-      if (!(error instanceof UserMistake)) throw error;
-      return this.#refuse(node, error.message);
-    }
-  }
-
-  #map(node: Node | null | undefined, what: string, fields: readonly string[]): YAMLMap {
-    if (!isMap(node)) this.#refuse(node, `${what} is not a map of fields`);
-    for (const { key } of node.items) {
-      const name = String(isScalar(key) ? key.value : key);
-      if (!fields.includes(name))
-        this.#refuse(key as Node, `${what} has no field "${name}"${suggestion(name, fields)}`);
-    }
-    return node;
-  }
-
-  #at(map: YAMLMap, field: string): Node | undefined {
-    return map.get(field, true) as Node | undefined;
-  }
-
-  #text(map: YAMLMap, field: string): string | undefined {
-    const node = this.#at(map, field);
-    if (node === undefined || isEmpty(node)) return undefined;
-    if (!isScalar(node)) this.#refuse(node, `\`${field}\` is not a text`);
-    return typeof node.value === 'string' ? node.value : (node.source ?? String(node.value));
-  }
-
-  #labels(map: YAMLMap, field: string): Labels {
-    const node = this.#at(map, field);
-    if (node === undefined || isEmpty(node)) return {};
-    if (!isMap(node)) this.#refuse(node, `\`${field}\` is not a map of names and texts`);
-    const labels: Record<string, string> = {};
-    for (const { key, value } of node.items) {
-      const name = String(isScalar(key) ? key.value : key);
-      if (!isScalar(value)) this.#refuse(key as Node, `\`${field}.${name}\` is not a text`);
-      labels[name] = typeof value.value === 'string' ? value.value : (value.source ?? '');
-    }
-    return labels;
-  }
-
-  #refuse(node: Node | null | undefined, why: string): never {
-    const offset = node?.range?.[0];
-    const line = offset === undefined ? undefined : this.#lines.linePos(offset).line;
-    throw new UserMistake(`${this.#file}${line === undefined ? '' : `, line ${line}`}: ${why}`);
-  }
+  });
 }
 
-function isEmpty(node: Node): boolean {
-  return isScalar(node) && node.value === null;
+function groupListsIn(document: YamlNode, file: string): readonly YamlNode[] {
+  if (!document.isMap) return [];
+  const kind = document.get('kind').text();
+  const spec = document.get('spec');
+  if (kind === 'PrometheusServiceLevel' || !document.get('slos').isEmpty)
+    document.reject('this is an SLO specification; pass the output of `sloth generate`');
+  if (kind === 'ServiceLevelObjective')
+    document.reject('this is an SLO specification; pass the output of `pyrra generate`');
+  if (kind === undefined) return [document.fields('the file', ['groups', 'namespace']).groups];
+  if (kind.endsWith('List'))
+    return document
+      .get('items')
+      .items()
+      .flatMap((item) => groupListsIn(item, file));
+  if (kind === 'ConfigMap')
+    return [...document.get('data').entries()].flatMap(([key, value]) => {
+      const text = value.text() ?? '';
+      if (!/^\s*"?groups"?:/m.test(text)) return [];
+      return readYaml(text, `${file}, ${key}`).flatMap((inner) => groupListsIn(inner, file));
+    });
+  if (kind === 'PrometheusRule') return [spec.fields('`spec`', ['groups']).groups];
+  // VMRule and the rules of managed services have the same shape; other resources have no rules.
+  return /Rules?$/.test(kind) && spec.isMap && !spec.get('groups').isEmpty
+    ? [spec.get('groups')]
+    : [];
+}
+
+function readGroup(node: YamlNode, version: 2 | 3): RuleGroup {
+  const group = node.fields('a group', [
+    'name',
+    'interval',
+    'limit',
+    'query_offset',
+    'labels',
+    'rules',
+    // Of Thanos and Mimir. They choose the source of the series, and do not change the evaluation.
+    'partial_response_strategy',
+    'source_tenants',
+  ]);
+  const limit = group.limit.text() ?? '0';
+  if (!/^\d+$/.test(limit))
+    group.limit.reject(`\`limit\` is "${limit}"; it must be a whole number`);
+  const labels = readLabels(group.labels, version);
+  return {
+    name: group.name.text() || node.reject('a group has no name'),
+    intervalMs: group.interval.durationMs() || undefined,
+    queryOffsetMs: group.query_offset.durationMs() ?? 0,
+    limit: Number(limit),
+    rules: group.rules.items().map((rule) => readRule(rule, labels, version)),
+  };
+}
+
+function readRule(node: YamlNode, groupLabels: Labels, version: 2 | 3): Rule {
+  const rule = node.fields('a rule', [
+    'record',
+    'alert',
+    'expr',
+    'for',
+    'keep_firing_for',
+    'labels',
+    'annotations',
+  ]);
+  const [record, alert] = [rule.record.text(), rule.alert.text()];
+  const name = record ?? alert;
+  if (!name || (record !== undefined && alert !== undefined))
+    return node.reject('a rule needs either `record` or `alert`');
+  const text = rule.expr.text() ?? node.reject(`the rule ${name} has no \`expr\``);
+  const expression = rule.expr.located(() => parseExpression(text, version));
+  if (!['vector', 'scalar'].includes(typeOf(expression)))
+    rule.expr.reject(
+      `the expression of ${name} is a range of values; aggregate it, as in rate(...)`,
+    );
+  const labels = { ...groupLabels, ...readLabels(rule.labels, version) };
+  if (record !== undefined) {
+    for (const field of ['for', 'keep_firing_for', 'annotations'] as const)
+      if (!rule[field].isEmpty)
+        rule[field].reject(`\`${field}\` belongs to an alert, and ${name} is a recording rule`);
+    if (version === 2 && !/^[a-zA-Z_:][\w:]*$/.test(record))
+      node.reject(`"${record}" is not a name for a metric`);
+    return { kind: 'record', name, text, expression, labels };
+  }
+  for (const value of [...rule.labels.entries().values(), ...rule.annotations.entries().values()]) {
+    const template = value.text() ?? '';
+    value.located(() => validateTemplate(template));
+  }
+  return {
+    kind: 'alert',
+    name,
+    text,
+    expression,
+    forMs: rule.for.durationMs() ?? 0,
+    keepFiringForMs: rule.keep_firing_for.durationMs() ?? 0,
+    labels,
+    annotations: readLabels(rule.annotations, version),
+  };
+}
+
+function readLabels(node: YamlNode, version: 2 | 3): Labels {
+  const labels = node.labels();
+  for (const name of Object.keys(labels))
+    if (!isLabelName(name, version) || name === metricName)
+      node.reject(`"${name}" is not a label name in Prometheus ${version}`);
+  return labels;
 }

@@ -14,10 +14,8 @@ export function labelsOfText(text: string): Labels {
   return Object.fromEntries(expression.matchers.map(({ label, value }) => [label, value]));
 }
 
-const number = String.raw`[+-]?(?:\d+\.?\d*(?:[eE][+-]?\d+)?|\.\d+|Inf|NaN)`;
-const item = new RegExp(
-  `^(?:(_|stale)|(${number})([+-](?:\\d+\\.?\\d*(?:[eE][+-]?\\d+)?|\\.\\d+))?)(?:x(\\d+))?$`,
-);
+const unsigned = String.raw`(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|Inf|NaN)`;
+const item = new RegExp(`^(?:(_|stale)|([+-]?${unsigned})([+-]${unsigned})?)(?:x(\\d+))?$`, 'i');
 
 /**
  * The values of a series: `0+60x10` is 0, 60, 120, ... with ten steps, `7x3` is 7 four times, `_` is no value
@@ -27,6 +25,7 @@ export function valuesOfText(text: string): readonly (number | null | undefined)
   const values: (number | null | undefined)[] = [];
   for (const part of text.trim().split(/\s+/)) {
     if (part === '') continue;
+    if (part.startsWith('{{')) throw new UserMistake('native histograms are not supported');
     const [, word, start, step, times] = item.exec(part) ?? [];
     if (word === undefined && start === undefined)
       throw new UserMistake(
@@ -40,14 +39,18 @@ export function valuesOfText(text: string): readonly (number | null | undefined)
       for (let index = 0; index < Math.max(count, 1); index++) values.push(value);
       continue;
     }
-    const first = numberOf(start as string);
-    for (let index = 0; index <= count; index++) values.push(first + index * Number(step ?? 0));
+    // Repeated addition, as in promtool: a product would round differently.
+    let value = numberOf(start as string);
+    for (let index = 0; index <= count; index++) {
+      values.push(value);
+      if (step !== undefined) value += numberOf(step);
+    }
   }
   return values;
 }
 
 function numberOf(text: string): number {
-  if (/Inf$/.test(text))
+  if (/inf$/i.test(text))
     return text.startsWith('-') ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   return Number(text);
 }

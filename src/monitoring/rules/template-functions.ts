@@ -1,6 +1,7 @@
 /** The functions of alert templates. */
 import { UserMistake } from '../../model/data/errors.ts';
 import { durationMs } from '../promql/duration.ts';
+import { compileRegex, replaceAll } from '../promql/regex.ts';
 import type { Sample } from '../promql/value.ts';
 import { metricName } from '../series.ts';
 import { general, printf, shown } from './go-format.ts';
@@ -81,12 +82,9 @@ const texts: TemplateFunctions = {
     ),
   toUpper: (value) => text(value).toUpperCase(),
   toLower: (value) => text(value).toLowerCase(),
-  match: (pattern, value) => new RegExp(text(pattern)).test(text(value)),
+  match: (pattern, value) => compileRegex(text(pattern)).test(text(value)),
   reReplaceAll: (pattern, replacement, value) =>
-    text(value).replace(
-      new RegExp(text(pattern), 'g'),
-      text(replacement).replace(/\$\{(\d+)\}/g, '$$$1'),
-    ),
+    replaceAll(text(pattern), text(replacement), text(value)),
   stripPort: (value) => text(value).replace(/:\d+$/, ''),
   stripDomain: (value) => text(value).replace(/^([^.:]+)\.[^:]*/, '$1'),
   safeHtml: text,

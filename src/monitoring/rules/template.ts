@@ -1,5 +1,6 @@
 /** The texts of alerts: Go templates with the functions of Prometheus, such as `{{ $value | humanize }}`. */
-import { UserMistake } from '../../model/data/errors.ts';
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { stringOf } from '../promql/parse.ts';
 import type { Sample } from '../promql/value.ts';
 import type { Labels } from '../series.ts';
 import { shown } from './go-format.ts';
@@ -10,6 +11,7 @@ export interface TemplateData {
   readonly labels: Labels;
   readonly value: number;
   readonly externalLabels: Labels;
+  readonly externalUrl?: string | undefined;
   /** Evaluates a query at the time of the alert. */
   readonly query: (expression: string) => readonly Sample[];
 }
@@ -22,13 +24,13 @@ export function expand(template: string, data: TemplateData): string {
       ['$labels', data.labels],
       ['$value', data.value],
       ['$externalLabels', data.externalLabels],
-      ['$externalURL', ''],
+      ['$externalURL', data.externalUrl ?? ''],
     ]);
     const dot = {
       Labels: data.labels,
       Value: data.value,
       ExternalLabels: data.externalLabels,
-      ExternalURL: '',
+      ExternalURL: data.externalUrl ?? '',
     };
     variables.set('$', dot);
     const context = { functions: templateFunctions(data.query), variables };
@@ -36,6 +38,36 @@ export function expand(template: string, data: TemplateData): string {
   } catch (error) {
     if (!(error instanceof UserMistake)) throw error;
     return `<error expanding template: ${error.message}>`;
+  }
+}
+
+/** Functions of Prometheus and Go that are valid in a template and not implemented here. */
+const unimplemented =
+  'args tmpl graphLink tableLink toTime toDuration now urlQueryEscape println slice html js urlquery call';
+const keywords = 'true false nil define template block break continue';
+
+/** Rejects what Prometheus rejects when it loads a rule: bad syntax, unknown functions and unknown variables. */
+export function validateTemplate(template: string): void {
+  // Named templates are not implemented, and their `end` would look like an error.
+  if (!template.includes('{{') || /\{\{-?\s*(define|block)\b/.test(template)) return;
+  const wordsOf = (nodes: readonly Node[]): readonly string[] =>
+    nodes.flatMap((node) => {
+      if (node.kind === 'text') return [];
+      if (node.kind === 'output') return node.pipeline;
+      return [...node.pipeline, ...wordsOf(node.then), ...wordsOf(node.otherwise)];
+    });
+  const words = wordsOf(parsed(template));
+  const names = new Set([
+    ...Object.keys(templateFunctions(() => [])),
+    ...`${unimplemented} ${keywords} $labels $value $externalLabels $externalURL`.split(' '),
+    ...words.filter((_, index) => words[index + 1] === ':=' || words[index + 1] === ','),
+  ]);
+  for (const word of words) {
+    const name = /^(\$|[a-zA-Z])\w+/.exec(word)?.[0];
+    if (name !== undefined && !names.has(name))
+      throw new UserMistake(
+        `the template uses "${name}", which is not defined${suggestion(name, [...names])}`,
+      );
   }
 }
 
@@ -65,7 +97,7 @@ function parsed(template: string): readonly Node[] {
   return nodes;
 }
 
-const token = /"(?:[^"\\]|\\.)*"|`[^`]*`|:=|[()|,]|[^\s()|,"`]+/g;
+const token = /"(?:[^"\\]|\\.)*"|`[^`]*`|:=|[()|,]|(?:(?!:=)[^\s()|,"`])+/g;
 
 class TemplateReader {
   readonly #parts: readonly ({ readonly text: string } | { readonly action: readonly string[] })[];
@@ -238,7 +270,7 @@ function operandValue(reader: TokenReader, dot: unknown, context: Context): unkn
     reader.next++;
     return fieldOf(value, field.slice(1).split('.'));
   }
-  if (word.startsWith('"')) return JSON.parse(word) as string;
+  if (word.startsWith('"')) return stringOf(word) ?? word;
   if (word.startsWith('`')) return word.slice(1, -1);
   if (word === 'true' || word === 'false') return word === 'true';
   if (word === 'nil') return undefined;

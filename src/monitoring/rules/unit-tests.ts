@@ -1,44 +1,16 @@
-/** Unit tests of rule files, in the format of `promtool test rules`. */
-import { parse } from 'yaml';
+/** Runs unit tests of rule files, in the format of `promtool test rules`. */
 import { UserMistake } from '../../model/data/errors.ts';
-import { legalDurationMs } from '../promql/duration.ts';
+import { describeDuration } from '../promql/duration.ts';
 import { evaluate } from '../promql/evaluate.ts';
 import type { Sample } from '../promql/value.ts';
-import { describeLabels, type Labels, labelsKey, SeriesStore } from '../series.ts';
-import { RuleEvaluator } from './evaluate-rules.ts';
+import { describeLabels, type Labels, SeriesStore, withoutEmpty } from '../series.ts';
+import { RuleEvaluator, type RuleOptions } from './evaluate-rules.ts';
 import type { RuleGroup } from './rule-file.ts';
-import { labelsOfText, valuesOfText } from './series-notation.ts';
-
-interface UnitTests {
-  readonly rule_files?: readonly string[];
-  readonly evaluation_interval?: string;
-  readonly group_eval_order?: readonly string[];
-  readonly tests?: readonly UnitTest[];
-}
-
-interface UnitTest {
-  readonly name?: string;
-  readonly interval?: string;
-  readonly input_series?: readonly { readonly series: string; readonly values: string | number }[];
-  readonly external_labels?: Labels;
-  readonly alert_rule_test?: readonly {
-    readonly eval_time: string;
-    readonly alertname: string;
-    readonly exp_alerts?: readonly {
-      readonly exp_labels?: Labels;
-      readonly exp_annotations?: Labels;
-    }[];
-  }[];
-  readonly promql_expr_test?: readonly {
-    readonly eval_time: string;
-    readonly expr: string;
-    readonly exp_samples?: readonly { readonly labels: string; readonly value: number }[];
-  }[];
-}
+import { type AlertCheck, type QueryCheck, readTestFile, type UnitTest } from './unit-test-file.ts';
 
 /** Whether a YAML text holds unit tests rather than rules. */
 export function isUnitTests(text: string): boolean {
-  return /^tests:/m.test(text) && !/^groups:/m.test(text);
+  return /^["']?tests["']?:|^\s*\{[\s\S]*"tests"\s*:/m.test(text) && !/^(groups|kind):/m.test(text);
 }
 
 export interface UnitTestResult {
@@ -47,100 +19,126 @@ export interface UnitTestResult {
   readonly failures: readonly string[];
 }
 
-/** The rule files that the tests name, relative to the test file. */
-export function ruleFilesOf(text: string): readonly string[] {
-  return (parse(text) as UnitTests | null)?.rule_files ?? [];
+/** The rule files that the tests name: paths or globs, relative to the test file. `file` is for error messages. */
+export function ruleFilesOf(text: string, file = 'the test file'): readonly string[] {
+  return readTestFile(text, file).ruleFiles;
 }
 
-/** Runs each test on its own series. `rules` are the groups of the files that {@link ruleFilesOf} names. */
-export function runUnitTests(text: string, rules: readonly RuleGroup[]): readonly UnitTestResult[] {
-  const {
-    tests = [],
-    evaluation_interval = '1m',
-    group_eval_order = [],
-  } = (parse(text) ?? {}) as UnitTests;
+/**
+ * Runs each test on its own series, as that major version of Prometheus does. `rules` are the groups of the files
+ * that {@link ruleFilesOf} names.
+ */
+export function runUnitTests(
+  text: string,
+  rules: readonly RuleGroup[],
+  version: 2 | 3 = 2,
+): readonly UnitTestResult[] {
+  const { tests, everyMs, groupOrder, isFuzzy } = readTestFile(text, 'the test file');
   const place = ({ name }: RuleGroup): number => {
-    const index = group_eval_order.indexOf(name);
-    return index < 0 ? group_eval_order.length : index;
+    const index = groupOrder.indexOf(name);
+    return index < 0 ? groupOrder.length : index;
   };
   // As in promtool, all groups are evaluated at the interval of the tests.
   const groups = [...rules]
     .sort((a, b) => place(a) - place(b))
     .map((group) => ({ ...group, intervalMs: undefined }));
-  const everyMs = legalDurationMs(evaluation_interval, 'evaluation_interval');
-  return tests.map((test, index) => ({
-    name: test.name ?? `test ${index + 1}`,
-    failures: runOne(test, groups, everyMs),
+  return tests.map((test) => ({
+    name: test.name,
+    failures: runTest(test, groups, { version, everyMs, isFuzzy }),
   }));
 }
 
-function runOne(test: UnitTest, groups: readonly RuleGroup[], everyMs: number): readonly string[] {
-  const store = new SeriesStore();
-  const stepMs = legalDurationMs(test.interval ?? '1m', 'interval');
-  for (const { series, values } of test.input_series ?? []) {
-    const labels = labelsOfText(series);
-    for (const [index, value] of valuesOfText(String(values)).entries())
-      if (value !== undefined) store.add(labels, index * stepMs, value);
-  }
-  const timed = [...(test.alert_rule_test ?? []), ...(test.promql_expr_test ?? [])].map(
-    ({ eval_time }) => legalDurationMs(eval_time, 'eval_time'),
-  );
-  const times = [...new Set(timed)].sort((a, b) => a - b);
-  const evaluator = new RuleEvaluator(groups, store, {
-    externalLabels: test.external_labels ?? {},
-  });
-  const failures: string[] = [];
-  let next = 0;
-  for (let atMs = 0; next < times.length; atMs += everyMs) {
-    // A time between two evaluations sees the alerts of the earlier one.
-    while (next < times.length && (times[next] as number) < atMs) {
-      failures.push(...compared(test, times[next] as number, evaluator, store));
-      next++;
-    }
-    if (next < times.length) evaluator.evaluateAt(atMs);
-  }
-  return failures;
+interface Settings {
+  readonly version: 2 | 3;
+  readonly everyMs: number;
+  readonly isFuzzy: boolean;
 }
 
-function compared(
+function runTest(
   test: UnitTest,
-  atMs: number,
-  evaluator: RuleEvaluator,
-  store: SeriesStore,
+  groups: readonly RuleGroup[],
+  { version, everyMs, isFuzzy }: Settings,
 ): readonly string[] {
-  const isNow = ({ eval_time }: { readonly eval_time: string }): boolean =>
-    legalDurationMs(eval_time, 'eval_time') === atMs;
-  const alerts = (test.alert_rule_test ?? []).filter(isNow).flatMap((one) => {
-    const expected = (one.exp_alerts ?? []).map(({ exp_labels = {}, exp_annotations = {} }) =>
-      alertText({ ...exp_labels, alertname: one.alertname }, exp_annotations),
-    );
-    const found = evaluator
-      .alerts()
-      .filter(({ rule, state }) => rule.name === one.alertname && state === 'firing')
-      .map(({ labels, annotations }) => alertText(labels, annotations));
-    return difference(`${one.alertname} at ${one.eval_time}`, expected, found);
-  });
-  const samples = (test.promql_expr_test ?? []).filter(isNow).flatMap((one) => {
-    const expected = (one.exp_samples ?? []).map(({ labels, value }) =>
-      sampleText({ labels: labels === '{}' ? {} : labelsOfText(labels), value: Number(value) }),
-    );
-    const value = evaluate(one.expr, store, atMs);
-    if (value.type !== 'vector' && value.type !== 'scalar')
-      throw new UserMistake(`${one.expr} is not an instant vector`);
-    const found = value.type === 'scalar' ? [{ labels: {}, value: value.value }] : value.samples;
-    return difference(`${one.expr} at ${one.eval_time}`, expected, found.map(sampleText));
-  });
-  return [...alerts, ...samples];
+  const store = new SeriesStore();
+  for (const { labels, values } of test.series)
+    for (const [index, value] of values.entries())
+      if (value !== undefined) store.add(labels, index * test.intervalMs, value);
+  const { externalLabels, externalUrl } = test;
+  const options: RuleOptions = { version, stepMs: everyMs, externalLabels, externalUrl };
+  const evaluator = new RuleEvaluator(groups, store, options);
+  const rules = groups.flatMap((group) => group.rules);
+  const lastMs = Math.max(0, ...[...test.alerts, ...test.queries].map(({ atMs }) => atMs));
+  const failures: string[] = [];
+  for (let atMs = 0; atMs <= lastMs; atMs += everyMs) {
+    evaluator.evaluateAt(atMs);
+    const failed = rules.find((rule) => evaluator.mistakeOf(rule) !== undefined);
+    if (failed !== undefined)
+      return [
+        ...failures,
+        `${failed.name} cannot be evaluated at ${describeDuration(atMs)}: ${evaluator.mistakeOf(failed)}`,
+      ];
+    // A time between two evaluations sees the alerts of the earlier one.
+    for (const check of test.alerts)
+      if (check.atMs >= atMs && check.atMs < atMs + everyMs)
+        failures.push(...checkAlerts(check, evaluator));
+  }
+  return [
+    ...failures,
+    ...test.queries.flatMap((check) => checkQuery(check, store, options, isFuzzy)),
+  ];
 }
 
-/** Annotations count too; labels with an empty value are the same as none. */
-function alertText(labels: Labels, annotations: Labels): string {
-  const texts = Object.entries(annotations).sort(([a], [b]) => (a < b ? -1 : 1));
-  return `${describeLabels(Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== '')))} ${texts.map(([name, text]) => `${name}: ${text}`).join(', ')}`;
+function checkAlerts({ name, atMs, expected }: AlertCheck, evaluator: RuleEvaluator) {
+  const describe = (labels: Labels, annotations: Labels): string => {
+    const texts = Object.entries(annotations)
+      .filter(([, text]) => text !== '')
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, text]) => `${key}: ${JSON.stringify(text)}`);
+    return `${describeLabels(withoutEmpty(labels))} ${texts.join(', ')}`;
+  };
+  const found = evaluator
+    .alerts()
+    .filter(({ rule, state }) => rule.name === name && state === 'firing');
+  return difference(
+    `${name} at ${describeDuration(atMs)}`,
+    expected.map((one) => describe({ ...one.labels, alertname: name }, one.annotations)),
+    found.map((one) => describe(one.labels, one.annotations)),
+  );
 }
 
-function sampleText({ labels, value }: Sample): string {
-  return `${labelsKey(labels) === '' ? '{}' : describeLabels(labels)} ${Number(value.toPrecision(12))}`;
+function checkQuery(
+  { text, atMs, expected }: QueryCheck,
+  store: SeriesStore,
+  options: RuleOptions,
+  isFuzzy: boolean,
+): readonly string[] {
+  const what = `${text} at ${describeDuration(atMs)}`;
+  let value: ReturnType<typeof evaluate>;
+  try {
+    value = evaluate(text, store, atMs, options);
+  } catch (error) {
+    if (!(error instanceof UserMistake)) throw error;
+    return [`${what}: ${error.message}`];
+  }
+  if (value.type !== 'vector' && value.type !== 'scalar')
+    return [`${what}: the result is not an instant vector`];
+  const found = value.type === 'scalar' ? [{ labels: {}, value: value.value }] : value.samples;
+  // promtool compares values exactly; with `fuzzy_compare` it ignores the last bit.
+  const describe = (sample: Sample): string => {
+    const near = expected.find(
+      (one) =>
+        isFuzzy && Math.abs(one.value - sample.value) <= Math.abs(one.value) * Number.EPSILON,
+    );
+    return `${describeLabels(withoutEmpty(sample.labels))} ${(near ?? sample).value}`;
+  };
+  const failures = difference(what, expected.map(describe), found.map(describe));
+  if (
+    failures.length === 0 &&
+    options.version === 2 &&
+    found.some((one) => Number.isNaN(one.value))
+  )
+    return [`${what}: promtool 2 does not accept NaN as equal to NaN`];
+  return failures;
 }
 
 function difference(

@@ -1,0 +1,17 @@
+/** Expands file patterns that no shell has expanded: quoted arguments, and those inside files. */
+import { isAbsolute } from 'node:path';
+import { glob } from 'tinyglobby';
+import { UserMistake } from '../../index.ts';
+import { exists, type Place } from './reading.ts';
+
+/** The matching files in alphabetical order. A path without wildcards, or one that exists, stands for itself. */
+export async function expandGlob(pattern: string, place: Place): Promise<readonly string[]> {
+  if (!/[*?[]/.test(pattern) || (await exists(pattern, place))) return [pattern];
+  const paths = await glob(pattern, {
+    cwd: place.cwd ?? '.',
+    absolute: isAbsolute(pattern),
+    expandDirectories: false,
+  });
+  if (paths.length === 0) throw new UserMistake(`no file matches ${pattern}`);
+  return paths.sort();
+}

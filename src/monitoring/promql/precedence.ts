@@ -1,0 +1,85 @@
+/**
+ * Rebuilds a chain of operators with the precedence of Prometheus. The editor grammar accepts the right expressions
+ * but groups some differently: it reads `a - b offset 5m` as `(a - b) offset 5m`, and `-3 ^ 2` as `(-3) ^ 2`.
+ */
+import type { parser } from '@prometheus-io/lezer-promql';
+
+export type SyntaxNode = ReturnType<typeof parser.parse>['topNode'];
+
+/** Builds the values of the tree. `node` is the syntax node of the operator, with its modifiers. */
+export interface TreeBuilder<T> {
+  operand(node: SyntaxNode): T;
+  prefix(node: SyntaxNode, operand: T): T;
+  /** `inner` is the syntax node directly before the suffix. */
+  suffix(node: SyntaxNode, operand: T, inner: SyntaxNode): T;
+  infix(node: SyntaxNode, left: T, right: T): T;
+}
+
+interface Token {
+  readonly kind: 'operand' | 'prefix' | 'suffix' | 'infix';
+  readonly node: SyntaxNode;
+}
+
+const levels = [
+  ['Or'],
+  ['And', 'Unless'],
+  ['Eql', 'Neq', 'Lss', 'Lte', 'Gtr', 'Gte'],
+  ['Add', 'Sub'],
+  ['Mul', 'Div', 'Mod', 'Atan2'],
+  ['Pow'],
+];
+const powerLevel = levels.length - 1;
+const suffixes = ['MatrixSelector', 'SubqueryExpr', 'OffsetExpr', 'StepInvariantExpr'];
+
+/** A number with a sign is passed to `prefix`, and to `operand`, which must leave the sign out. */
+export function buildTree<T>(root: SyntaxNode, text: string, builder: TreeBuilder<T>): T {
+  const tokens = tokensOf(root).flatMap((token): readonly Token[] =>
+    token.kind === 'operand' && /[-+]/.test(text.charAt(token.node.from))
+      ? [{ kind: 'prefix', node: token.node }, token]
+      : [token],
+  );
+  let next = 0;
+  const operand = (): T => {
+    const first = tokens[next++] as Token;
+    // A sign binds less tightly than ^ only.
+    if (first.kind === 'prefix') return builder.prefix(first.node, chain(powerLevel));
+    let value = builder.operand(first.node);
+    for (; tokens[next]?.kind === 'suffix'; next++)
+      value = builder.suffix((tokens[next] as Token).node, value, (tokens[next - 1] as Token).node);
+    return value;
+  };
+  const chain = (minLevel: number): T => {
+    let left = operand();
+    for (let token = tokens[next]; token !== undefined; token = tokens[next]) {
+      const { name } = operatorOf(token.node);
+      const level = Math.max(
+        0,
+        levels.findIndex((names) => names.includes(name)),
+      );
+      if (level < minLevel) break;
+      next++;
+      left = builder.infix(token.node, left, chain(level === powerLevel ? level : level + 1));
+    }
+    return left;
+  };
+  return chain(0);
+}
+
+function tokensOf(node: SyntaxNode): readonly Token[] {
+  const children = childrenOf(node);
+  const [first, last] = [children[0], children.at(-1)] as [SyntaxNode, SyntaxNode];
+  if (node.name === 'BinaryExpr')
+    return [...tokensOf(first), { kind: 'infix', node }, ...tokensOf(last)];
+  if (node.name === 'UnaryExpr') return [{ kind: 'prefix', node }, ...tokensOf(last)];
+  if (suffixes.includes(node.name)) return [...tokensOf(first), { kind: 'suffix', node }];
+  return [{ kind: 'operand', node }];
+}
+
+export const operatorOf = (binary: SyntaxNode): SyntaxNode => childrenOf(binary)[1] as SyntaxNode;
+
+export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
+  const children: SyntaxNode[] = [];
+  for (let child = node.firstChild; child !== null; child = child.nextSibling)
+    if (child.name !== 'LineComment') children.push(child);
+  return children;
+}

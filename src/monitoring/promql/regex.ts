@@ -1,0 +1,69 @@
+/** Regular expressions with the syntax and the linear running time of RE2, as in Prometheus. */
+import { RE2JS, RE2JSException } from 're2js';
+import { UserMistake } from '../../model/data/errors.ts';
+
+const compiled = new Map<string, RE2JS>();
+const maxCached = 10_000;
+
+/** `dotAll`: whether `.` matches a newline. Throws a {@link UserMistake} for an invalid pattern. */
+export function compileRegex(source: string, dotAll = false): RE2JS {
+  const key = `${dotAll} ${source}`;
+  let regex = compiled.get(key);
+  if (regex !== undefined) return regex;
+  try {
+    regex = RE2JS.compile(source, dotAll ? RE2JS.DOTALL : 0);
+  } catch (error) {
+    if (!(error instanceof RE2JSException)) throw error;
+    const reason = error.message.replace('error parsing regexp: ', '');
+    throw new UserMistake(`${JSON.stringify(source)} is not a regular expression (${reason})`);
+  }
+  if (compiled.size >= maxCached) compiled.clear();
+  compiled.set(key, regex);
+  return regex;
+}
+
+/** Tests whole strings. Results are cached, since every evaluation tests the same label values. */
+export function fullMatcher(source: string, dotAll: boolean): (text: string) => boolean {
+  const regex = compileRegex(source, dotAll);
+  const results = new Map<string, boolean>();
+  return (text) => {
+    let result = results.get(text);
+    if (result === undefined) {
+      result = regex.testExact(text);
+      if (results.size < maxCached) results.set(text, result);
+    }
+    return result;
+  };
+}
+
+type Match = ReturnType<RE2JS['matcher']>;
+
+/** Go's `Regexp.Expand`: replaces `$1`, `${name}` and `$$`. An unknown group is empty. */
+export function expandGroups(template: string, regex: RE2JS, match: Match): string {
+  return template.replace(
+    /\$(?:\{(\w+)\}|(\w+)|\$)/g,
+    (_, braced: string | undefined, bare: string | undefined) => {
+      const name = braced ?? bare;
+      if (name === undefined) return '$';
+      const index = /^\d+$/.test(name) ? Number(name) : regex.namedGroups()[name];
+      return typeof index !== 'number' || index > regex.groupCount()
+        ? ''
+        : (match.group(index) ?? '');
+    },
+  );
+}
+
+/** Go's `Regexp.ReplaceAllString`. */
+export function replaceAll(source: string, template: string, text: string): string {
+  const regex = compileRegex(source);
+  const match = regex.matcher(text);
+  let result = '';
+  let end = -1;
+  while (match.find()) {
+    // Go ignores an empty match directly after another match.
+    if (match.end() === end) continue;
+    result += text.slice(Math.max(end, 0), match.start()) + expandGroups(template, regex, match);
+    end = match.end();
+  }
+  return result + text.slice(Math.max(end, 0));
+}

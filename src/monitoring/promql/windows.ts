@@ -1,0 +1,90 @@
+/** The samples of a series between two indexes, without visiting each of them where that can be avoided. */
+import type { Series } from '../series.ts';
+import type { Window } from './value.ts';
+
+/** What `rate` needs of a window with two samples or more. */
+export interface Ends {
+  readonly count: number;
+  readonly first: number;
+  readonly last: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** The last value before each counter reset. */
+  readonly beforeResets: readonly number[];
+}
+
+/** The indexes of a series' stale markers and counter resets. It is extended as the series grows. */
+interface Breaks {
+  scanned: number;
+  previous: number;
+  readonly stale: number[];
+  readonly resets: { readonly index: number; readonly before: number }[];
+}
+
+const breaksBySeries = new WeakMap<Series, Breaks>();
+/** Shorter windows are cheaper to scan than to index. */
+const minIndexed = 256;
+
+/** `to` is exclusive. Stale markers are left out. */
+export function windowOf(series: Series, from: number, to: number): Window {
+  const timesMs = series.timesMs.slice(from, to);
+  const values = series.values.slice(from, to);
+  if (!values.includes(null)) return { labels: series.labels, timesMs, values: values as number[] };
+  return {
+    labels: series.labels,
+    timesMs: timesMs.filter((_, index) => values[index] !== null),
+    values: values.filter((value) => value !== null),
+  };
+}
+
+export function endsOf(series: Series, from = 0, to = series.values.length): Ends | undefined {
+  const { timesMs, values } = series;
+  let [start, end] = [from, to - 1];
+  while (start < end && values[start] === null) start++;
+  while (start < end && values[end] === null) end--;
+  if (start >= end) return undefined;
+  let breaks = newBreaks(start);
+  if (end - start >= minIndexed) {
+    breaks = breaksBySeries.get(series) ?? newBreaks(0);
+    breaksBySeries.set(series, breaks);
+  }
+  // The last sample of a series can still be replaced, so it is never indexed.
+  scan(breaks, values, end);
+  const isInside = (index: number): boolean => index > start && index < end;
+  const beforeResets = breaks.resets
+    .filter(({ index }) => isInside(index))
+    .map((one) => one.before);
+  const last = values[end] as number;
+  let previous = end - 1;
+  while (values[previous] === null) previous--;
+  if (last < (values[previous] as number)) beforeResets.push(values[previous] as number);
+  return {
+    count: end - start + 1 - breaks.stale.filter(isInside).length,
+    first: values[start] as number,
+    last,
+    firstMs: timesMs[start] as number,
+    lastMs: timesMs[end] as number,
+    beforeResets,
+  };
+}
+
+const newBreaks = (scanned: number): Breaks => ({
+  scanned,
+  previous: Number.NaN,
+  stale: [],
+  resets: [],
+});
+
+function scan(breaks: Breaks, values: Series['values'], to: number): void {
+  let { scanned: index, previous } = breaks;
+  for (; index < to; index++) {
+    const value = values[index] as number | null;
+    if (value === null) breaks.stale.push(index);
+    else {
+      if (value < previous) breaks.resets.push({ index, before: previous });
+      previous = value;
+    }
+  }
+  breaks.scanned = index;
+  breaks.previous = previous;
+}
