@@ -23,6 +23,8 @@ try {
   const user = install(tarball);
   checkLinks(join(user, 'node_modules/counterpoint'));
   checkCommands(user);
+  step('import and require of every entry point');
+  checkEntryPoints(user);
   followLesson(user);
   step('the types of a system of the user');
   checkTypes(user);
@@ -69,6 +71,19 @@ function checkLinks(installed) {
   const missing = links.filter((link) => !existsSync(join(installed, link)));
   if (links.length === 0 || missing.length > 0)
     throw new Error(`the README of the package links to what it lacks: ${missing.join(', ')}`);
+}
+
+/** Each in a process of its own: `require` must not depend on what an earlier `import` has loaded. */
+function checkEntryPoints(user) {
+  for (const path of Object.keys(packageJson.exports).filter((one) => one !== './package.json')) {
+    // Only fuzzing needs the optional peer dependency.
+    if (path === './fuzzing')
+      npm(user, ['install', `fast-check@${packageJson.devDependencies['fast-check']}`]);
+    const name = JSON.stringify(path.replace('.', 'counterpoint'));
+    const script = `const required = Object.keys(require(${name}));
+      import(${name}).then((all) => assert.deepEqual(required, Object.keys(all)));`;
+    run(process.execPath, ['--eval', script], user);
+  }
 }
 
 /** Runs the main commands and a system of the user, and compares exit codes and output. */

@@ -115,7 +115,7 @@ describe('run', () => {
     const first = await counterpoint(words(line));
     const command = first.out.split('\n')[0] ?? '';
     expect(command).toBe(
-      "counterpoint run two-phase-commit --seed 'a seed' --scenario fault-free --set participants=2 --set votes=any --crash p1@after:1:PREPARE --for 300",
+      'counterpoint run two-phase-commit --seed "a seed" --scenario fault-free --set participants=2 --set votes=any --crash p1@after:1:PREPARE --for 300',
     );
     const again = await counterpoint(words(command.replace(/^counterpoint /, '')));
     expect(again.out).toBe(first.out);

@@ -42,7 +42,9 @@ export async function counterpoint(
 
 /** The words of a command line; quotes keep blanks. */
 export function words(line: string): readonly string[] {
-  return [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, bare]) => quoted ?? bare ?? '');
+  return [...line.matchAll(/'([^']*)'|"([^"]*)"|(\S+)/g)].map(
+    ([, single, double, bare]) => single ?? double ?? bare ?? '',
+  );
 }
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -1,6 +1,8 @@
 /** Reads the values of options: `name=value`, numbers, seeds, crash points. */
 import { type CrashFault, UserMistake } from '../../index.ts';
 
+export { shellCommand } from '../../reports/page/shell-command.ts';
+
 /** Collects `name=value` pairs for commander, which calls this once for each. */
 export function pairs(option: string) {
   return (typed: string, before: Readonly<Record<string, string>> = {}) => {
@@ -95,11 +97,4 @@ export function crashRequest(typed: string, forMs: number | undefined): CrashReq
   const point = { moment, nth: count, message: name } as const;
   const fault: CrashFault = { fault: 'crash', node, point };
   return { kind: 'point', fault: forMs === undefined ? fault : { ...fault, forMs } };
-}
-
-/** The command line that a shell reads back as these words; words with unusual characters are quoted. */
-export function shellCommand(words: readonly string[]): string {
-  return words
-    .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
-    .join(' ');
 }

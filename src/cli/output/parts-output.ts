@@ -1,4 +1,5 @@
 /** What `run --parts` prints: the verdict for these runs, and how to go on. */
+import { shellCommand } from '../../reports/page/shell-command.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { paintVerdict, wrapped } from './layout.ts';
@@ -38,7 +39,7 @@ export function partsText(many: ManyRuns, done: PartsDone, io: Io): string {
       width,
     ),
     wrapped(paintVerdict(many.verdict, verdictWords(many), hasColour), width),
-    wrapped(`When all shards are done: ${calledAs} merge ${folder}`, width),
+    wrapped(`When all shards are done: ${calledAs} ${shellCommand(['merge', folder])}`, width),
   ].join('');
 }
 

@@ -1,6 +1,5 @@
 /** Charts: Vega-Lite specifications drawn as SVG text, without a browser. One SVG serves light and dark. */
-import { parse, View } from 'vega';
-import { compile, type TopLevelSpec } from 'vega-lite';
+import type { TopLevelSpec } from 'vega-lite';
 import { escaped } from '../page/markup.ts';
 import { colour, paletteCss, withFixedColours } from '../page/palette.ts';
 
@@ -42,6 +41,8 @@ const config: NonNullable<TopLevelSpec['config']> = {
  *     await chartSvg({ data: { values }, mark: 'point', encoding: { ... } }, 'Messages per transaction')
  */
 export async function chartSvg(spec: TopLevelSpec, name: string): Promise<string> {
+  // Vega has a top-level await: a static import would make `require` of this module fail.
+  const [{ parse, View }, { compile }] = await Promise.all([import('vega'), import('vega-lite')]);
   const whole = { ...spec, config: { ...config, ...spec.config } } as TopLevelSpec;
   const { spec: vega } = compile(whole);
   const view = new View(parse(vega), { renderer: 'none' });

@@ -1,6 +1,7 @@
 /**
  * The page of incidents against policies: the benefit of each policy in an incident, and its cost without one.
  */
+
 import { scenarios } from '../../patterns/incidents/scenarios.ts';
 import { calledAs } from '../../reports/page/called-as.ts';
 import type { Cell } from '../../reports/page/cells.ts';
@@ -14,6 +15,7 @@ import {
   scrolling,
   table,
 } from '../../reports/page/page.ts';
+import { shellCommand } from '../../reports/page/shell-command.ts';
 import type { Seed } from '../../simulator/random.ts';
 import type { Estimate } from '../../statistics/estimate.ts';
 
@@ -175,7 +177,7 @@ function incident(data: IncidentPageData, scenario: string): string {
       `Policies under the incident ${scenario}`,
     ),
     paragraph(
-      `n = ${data.runs} runs each, ${seedsOf(data)}. One of them: ${code(`${calledAs} run incidents --seed ${data.seed}/1 --scenario ${scenario} --set policy=${rows.at(-1)?.policy ?? 'none'}`)}.`,
+      `n = ${data.runs} runs each, ${seedsOf(data)}. One of them: ${code(`${calledAs} run incidents --seed ${data.seed}/1 --scenario ${scenario} --set ${shellCommand([`policy=${rows.at(-1)?.policy ?? 'none'}`])}`)}.`,
       'note',
     ),
   ].join('');

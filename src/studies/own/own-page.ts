@@ -1,4 +1,5 @@
 /** The page that compares systems of the user: faults by system, the verdicts of the checker, and runs to look at. */
+
 import type { RunFile } from '../../model/relation/trace.ts';
 import { spaceTimeSvg } from '../../reports/diagrams/space-time.ts';
 import { calledAs } from '../../reports/page/called-as.ts';
@@ -15,6 +16,7 @@ import {
   storyMarkup,
   table,
 } from '../../reports/page/page.ts';
+import { shellCommand } from '../../reports/page/shell-command.ts';
 import type { Told } from '../../reports/story/story.ts';
 import { runFileOf } from '../../simulator/run-file.ts';
 import { cellWords, presetWords, type ShownCheck, type ShownFaultCell } from './own-systems.ts';
@@ -92,7 +94,7 @@ function checkPart(one: ShownCheck, explored: readonly string[]): string {
       ? ''
       : drawn(
           counterexample.told,
-          `The shortest run that violates ${escaped(counterexample.of)}. Made by ${code(`${calledAs} check ${one.system}`)}.${stepThrough(named(counterexample.file, one.system), explored)}`,
+          `The shortest run that violates ${escaped(counterexample.of)}. Made by ${code(`${calledAs} ${shellCommand(['check', one.system])}`)}.${stepThrough(named(counterexample.file, one.system), explored)}`,
         ),
   ].join('');
 }
@@ -104,7 +106,7 @@ function runPart(
   const faults = preset === 'none' ? '' : ` --faults ${preset}`;
   return drawn(
     shown,
-    `Seed ${escaped(seed)}. Made by ${code(`${calledAs} run ${system} --seed ${seed}${faults} --story`)}.${stepThrough(named(runFileOf(shown), system), explored)}`,
+    `Seed ${escaped(seed)}. Made by ${code(`${calledAs} ${shellCommand(['run', system, '--seed', seed])}${faults} --story`)}.${stepThrough(named(runFileOf(shown), system), explored)}`,
   );
 }
 
