@@ -1,2 +1,0 @@
-/** More systems on a page of their own. */
-import '../explorer/page-file.test.ts';

@@ -1,2 +1,0 @@
-/** Spin's opinion of more systems. */
-import '../cli/confirm.test.ts';
