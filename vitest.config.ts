@@ -1,57 +1,76 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { defineConfig } from 'vitest/config';
 
 // 'counterpoint' means the sources here, so that tests and examples need no build.
 // The other three are Vite's own server conditions, which this list replaces.
 const conditions = ['counterpoint-source', 'module', 'node', 'development|production'];
 
-/** What `npm test` leaves to the deep suite, whose files import it: .ci/run runs both. */
-const deep = [
-  'deep',
-  'bugs/{default-questions,distributed-orchestrator,fuzzed,paxos,raft-snapshots}',
-  'cli/confirm',
-  'examples/{alerts,policies}-page',
-  'notebooks/lessons',
-  'patterns/{composition,services}/queueing',
-  'patterns/orchestrators/distributed',
-  'protocols/{multi-paxos,paxos}/swarm',
-  'protocols/{multi-paxos,raft}/store',
-  'protocols/*/checks',
-  'protocols/raft/{leases,membership-swarm,snapshots,stability,swarm}',
-  'protocols/stores',
-  'protocols/two-phase-commit/presumptions',
-  'reports/{figure-pages,page}',
-];
-/** What mocks modules or takes part in its own process runs in one of its own, file by file. */
-const apart = ['cli/compare', 'cli/confirm', 'cli/help', 'cli/process', 'explorer', 'notebooks'];
-const inFolders = (folders: readonly string[]): string[] =>
-  folders.map((folder) => `test/${folder}{.test.ts,/**/*.test.ts}`);
+const read = (file: string): string => readFileSync(new URL(file, import.meta.url), 'utf8');
 
-export default defineConfig(({ mode }) => {
-  const isDeep = mode === 'deep';
-  const common = {
-    passWithNoTests: false,
-    testTimeout: isDeep ? 7_200_000 : 180_000,
-    hookTimeout: 180_000,
-    env: { COUNTERPOINT_DEEP: isDeep ? '1' : '' },
-    pool: 'forks' as const,
-    maxWorkers: 2,
-  };
-  const project = (name: string, include: string[], exclude: string[], isolate: boolean) => ({
-    resolve: { conditions },
-    ssr: { resolve: { conditions } },
-    test: { ...common, name, include, exclude, isolate },
+const files = readdirSync(new URL('test', import.meta.url), { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => `test/${name.replaceAll('\\', '/')}`);
+
+/** The tier is in the name of the file: see CONTRIBUTING.md. */
+function tierOf(file: string): string {
+  if (file.startsWith('test/deep/')) return 'deep';
+  return /\.(slow|integration)\.test\.ts$/.exec(file)?.[1] ?? 'unit';
+}
+
+/** Whether the file, or a test helper that it loads, imports one of these names from test/sizes.ts. */
+function importsSize(file: string, names: RegExp, seen = new Set<string>()): boolean {
+  if (seen.has(file) || !file.startsWith('test/') || !existsSync(new URL(file, import.meta.url)))
+    return false;
+  seen.add(file);
+  return [...read(file).matchAll(/^import \{([^}]*)\} from '(\.[^']*)'/gm)].some(
+    ([, imported = '', path = '']) =>
+      path.endsWith('/sizes.ts')
+        ? names.test(imported)
+        : importsSize(posix.join(posix.dirname(file), path), names, seen),
+  );
+}
+
+const inTier = (tier: string, sizes?: RegExp): string[] =>
+  files.filter((file) => {
+    const own = tierOf(file);
+    return own === tier || (own !== 'deep' && sizes !== undefined && importsSize(file, sizes));
   });
-  return {
-    test: {
-      ...common,
-      // What takes minutes has a script of its own: npm run test:deep.
-      projects: isDeep
-        ? [project('deep', inFolders(['deep']), [], true)]
-        : [
-            project('apart', inFolders(apart), inFolders(deep), true),
-            // The rest is pure: files share their modules, and a third of the time is not spent on loading them.
-            project('pure', ['test/**/*.test.ts'], inFolders([...apart, ...deep]), false),
-          ],
-    },
-  };
-});
+
+/** The files of each `--mode`, by tier. A file with a reduced size runs again in the tier that has its full size. */
+function tiersOf(mode: string): Record<string, string[]> {
+  if (mode === 'integration') return { integration: inTier(mode, /\b(isFull|sized|sampled)\b/) };
+  if (mode === 'deep') return { deep: inTier(mode, /\bdeepSized\b/) };
+  if (mode === 'unit') return { unit: inTier(mode) };
+  const quick = { quick: [...inTier('unit'), ...inTier('slow')] };
+  // Without a mode, `npx vitest run FILE` finds integration tests too.
+  return mode === 'quick' ? quick : { ...quick, integration: inTier('integration') };
+}
+
+/** Files share their worker's modules, which saves a third of the time, unless they change modules or globals. */
+const needsIsolation = (file: string): boolean =>
+  /^test\/(deep|explorer|notebooks)\//.test(file) ||
+  /vi\.(mock|stub)|process\.(on\(|env\.\w+ = )/.test(read(file));
+
+const timeoutsMs: Record<string, number> = { integration: 1_800_000, deep: 7_200_000 };
+
+export default defineConfig(({ mode }) => ({
+  test: {
+    maxWorkers: '100%',
+    projects: Object.entries(tiersOf(mode)).flatMap(([tier, tierFiles]) =>
+      [false, true].map((isolate) => ({
+        resolve: { conditions },
+        ssr: { resolve: { conditions } },
+        test: {
+          name: isolate ? `${tier}, isolated` : tier,
+          include: tierFiles.filter((file) => needsIsolation(file) === isolate),
+          isolate,
+          pool: 'forks' as const,
+          env: { COUNTERPOINT_TIER: tier },
+          testTimeout: timeoutsMs[tier] ?? 180_000,
+          hookTimeout: 180_000,
+        },
+      })),
+    ),
+  },
+}));

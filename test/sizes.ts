@@ -1,9 +1,15 @@
-/** How much of a long test is run: a part of it in `npm test`, all of it in the deep suite. */
-export const isDeep = process.env.COUNTERPOINT_DEEP === '1';
+/** How much of a long test runs in each tier. vitest.config.ts runs a file again in the tier of its full size. */
+const tier = process.env.COUNTERPOINT_TIER;
 
-/** So many in the deep suite, and fewer in `npm test`, where the whole must be done within minutes. */
-export const sized = (all: number, fewer: number): number => (isDeep ? all : fewer);
+/** False in `npm test`, true in the integration tier. */
+export const isFull = tier === 'integration' || tier === 'deep';
 
-/** All of a table in the deep suite, and each `every`-th row in `npm test`, the first among them. */
+/** `all` in the integration tier, `fewer` in `npm test`. */
+export const sized = (all: number, fewer: number): number => (isFull ? all : fewer);
+
+/** The whole table in the integration tier; the first and then each `every`-th row in `npm test`. */
 export const sampled = <T>(table: readonly T[], every: number): readonly T[] =>
-  isDeep ? table : table.filter((_, index) => index % every === 0);
+  isFull ? table : table.filter((_, index) => index % every === 0);
+
+/** `all` only in `npm run test:deep`: for sizes that take too long for CI. */
+export const deepSized = (all: number, fewer: number): number => (tier === 'deep' ? all : fewer);

@@ -15,7 +15,7 @@ import {
 } from '../../src/index.ts';
 import * as calibration from '../../src/protocols/calibration/index.ts';
 import { builtInSystem } from '../../src/protocols/index.ts';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { further, published, rowOf } from './counts.ts';
 import { rows } from './rows.ts';
 
@@ -27,7 +27,7 @@ describe('published counts', () => {
   for (const { id, system, parameters, violated = [], open = [] } of rows) {
     const row = rowOf(published, id);
     const also = further.find(({ sameAs, differences }) => sameAs === id && differences === 'none');
-    test.skipIf(!isDeep && row.distinct > 100_000)(
+    test.skipIf(!isFull && row.distinct > 100_000)(
       `${id}: ${row.distinct} states of ${system.name}, ${row.configuration}`,
       () => {
         const result = check(system, { parameters, stopAtViolation: false });
@@ -75,7 +75,7 @@ const others: Readonly<
 describe('counts of the same models under other rules', () => {
   for (const { id, sameAs, differences, ...row } of further) {
     if (differences === 'none') continue;
-    test.skipIf(!isDeep && row.distinct > 100_000)(
+    test.skipIf(!isFull && row.distinct > 100_000)(
       `${id}: ${row.distinct} states; as ${sameAs}, but ${differences}`,
       () => {
         const [system, parameters = {}] = others[id] ?? [];

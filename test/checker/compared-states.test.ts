@@ -15,7 +15,7 @@ import {
   transition,
 } from '../../src/index.ts';
 import { OneObject } from '../../src/model/data/one-object.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 interface Order {
   readonly id: number;
@@ -88,7 +88,7 @@ test('a transition property that compares objects compares their contents', () =
         expect(check(system).properties[0]?.verdict).toBe(expected);
       },
     ),
-    { seed: 1, numRuns: sized(3000, 300) },
+    { seed: 1, numRuns: deepSized(3000, 300) },
   );
   expect(Math.min(outcomes.holds, outcomes.violated)).toBeGreaterThan(20);
 });
@@ -219,7 +219,7 @@ test('equal data is one object, other data is not, and nothing is changed', () =
       expect(Object.is(firsts.get(text), one)).toBe(true);
       for (const [other, first] of firsts) if (Object.is(first, one)) expect(other).toBe(text);
     }),
-    { seed: 1, numRuns: sized(20_000, 2000) },
+    { seed: 1, numRuns: deepSized(20_000, 2000) },
   );
 });
 

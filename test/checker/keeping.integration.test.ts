@@ -16,7 +16,7 @@ import {
 } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { questionOf, recipes, systemOf } from './random-systems.ts';
 
 /** A file in memory. */
@@ -98,7 +98,7 @@ describe('a check that goes on', () => {
         expect(JSON.stringify(result)).toBe(JSON.stringify(whole));
         seen[parts > 2 ? 'twice' : parts > 1 ? 'once' : 'whole']++;
       }),
-      { seed: 3, numRuns: sized(2000, 80), endOnFailure: true },
+      { seed: 3, numRuns: deepSized(2000, 80), endOnFailure: true },
     );
     expect(seen.twice).toBeGreaterThan(7);
   });

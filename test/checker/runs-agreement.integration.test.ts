@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { schedules } from '../../src/fuzzing/index.ts';
 import { type AnySystem, type CheckOptions, check, run, uniform } from '../../src/index.ts';
 import { isUserMistake } from '../../src/model/data/errors.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 import { legal, questionOf, recipes, systemOf } from './random-systems.ts';
 
@@ -41,9 +41,9 @@ test('of random systems', () => {
       seen.compared++;
       if (found.faults.length > 0) seen.disturbed++;
     }),
-    { seed: 1, numRuns: sized(3000, 60) },
+    { seed: 1, numRuns: deepSized(3000, 60) },
   );
-  for (const count of Object.values(seen)) expect(count).toBeGreaterThan(sized(300, 4));
+  for (const count of Object.values(seen)) expect(count).toBeGreaterThan(deepSized(300, 4));
 });
 
 test('of random symmetric systems, where states are counted up to exchanges', () => {
@@ -61,7 +61,7 @@ test('of random symmetric systems, where states are counted up to exchanges', ()
         if (!isUserMistake(error)) throw error;
       }
     }),
-    { seed: 1, numRuns: sized(3000, 60) },
+    { seed: 1, numRuns: deepSized(3000, 60) },
   );
-  expect(compared).toBeGreaterThan(sized(300, 4));
+  expect(compared).toBeGreaterThan(deepSized(300, 4));
 });

@@ -4,11 +4,11 @@
  */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { compared } from './second-comparison.ts';
 import { choosingRecipes, clientRecipes, secondRecipes } from './second-recipes.ts';
 
-const runs = sized(3000, 60);
+const runs = deepSized(3000, 60);
 
 it('on random systems', () => {
   const seen = {
@@ -43,7 +43,7 @@ it('on processes with several choices in time', () => {
       expect(found?.differences ?? []).toEqual([]);
       if (found?.isDrawn) several++;
     }),
-    { seed: 1, numRuns: sized(2000, 40) },
+    { seed: 1, numRuns: deepSized(2000, 40) },
   );
   expect(several).toBeGreaterThan(10);
 });
@@ -57,7 +57,7 @@ it('on the histories of clients', () => {
       const last = found?.verdicts.at(-1);
       if (last === 'holds' || last === 'violated') judged[last]++;
     }),
-    { seed: 1, numRuns: sized(2000, 40) },
+    { seed: 1, numRuns: deepSized(2000, 40) },
   );
   expect(Math.min(judged.holds, judged.violated)).toBeGreaterThan(1);
 });

@@ -15,7 +15,7 @@ import {
   send,
   write,
 } from '../../src/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { type Changing, readBySequences, readInAbstractSystem, readInMachine } from './changing.ts';
 
 interface Job {
@@ -63,7 +63,7 @@ test.each([
         if (expected.length > 1) different++;
       },
     ),
-    { seed: 3, numRuns: sized(400, 40) },
+    { seed: 3, numRuns: deepSized(400, 40) },
   );
   expect(different).toBeGreaterThan(10);
 });

@@ -1,6 +1,6 @@
 /**
  * Spin, another model checker by other people, stores the same states of every exported model and says the
- * same of its properties. The deep suite asks about more systems.
+ * same of its properties.
  */
 import { execFileSync } from 'node:child_process';
 import { dirname } from 'node:path';
@@ -12,7 +12,7 @@ import { type CheckOptions, check, exportPromela, variant } from '../../src/inde
 import { builtInSystem, builtInSystems, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { bugs } from '../bugs/two-phase-commit-bugs.ts';
 import { recipes, systemOf } from '../checker/random-systems.ts';
-import { isDeep, sampled } from '../sizes.ts';
+import { isFull, sampled } from '../sizes.ts';
 import { askBoth, hasSpin } from './second-opinion.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
@@ -60,7 +60,7 @@ describe.concurrent('Spin agrees on', () => {
       expect(asked?.spin).toMatchObject({ agreed: true, distinct: asked?.own.distinct });
     });
 
-  for (const { name, variation, breaks, parameters, scope } of isDeep ? bugs : bugs.slice(0, 4))
+  for (const { name, variation, breaks, parameters, scope } of isFull ? bugs : bugs.slice(0, 4))
     test.runIf(hasSpin)(`two-phase commit with the bug ${name}, which it finds too`, async () => {
       const broken = variant(twoPhaseCommit, name, variation);
       const asked = await askBoth(broken, { parameters, scope }, 3_000_000);
@@ -87,13 +87,13 @@ describe.concurrent('Spin agrees on', () => {
       });
       if (!small.complete || small.distinct < 30) continue;
       // In a handful, each network comes before one comes again.
-      if (!isDeep && orders.has(order)) continue;
+      if (!isFull && orders.has(order)) continue;
       const both = await askBoth(system, { scope });
       expect(both?.spin, JSON.stringify(recipe)).toMatchObject({ agreed: true });
       orders.add(order);
       isBounded ||= bound !== 'none';
       asked++;
-      if (isDeep ? asked >= 300 : orders.size === 5) break;
+      if (isFull ? asked >= 300 : orders.size === 5) break;
     }
     expect(orders.size).toBe(5);
     expect(isBounded).toBe(true);

@@ -1,5 +1,4 @@
-/** Both searches on more random systems, on every built-in one and on the calibration models. */
-import '../checker/core.test.ts';
+/** Both searches on every built-in system and on the calibration models. */
 import { describe, expect, it } from 'vitest';
 import type { AnySystem } from '../../src/index.ts';
 import { builtInSystems } from '../../src/patterns/index.ts';

@@ -30,7 +30,7 @@ import {
   twoPhaseCommit,
 } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { checksTable, costsTable, scenariosTable } from './commit-page.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { placementsTable, stepsTable } from './paxos-commit-page.ts';
@@ -58,7 +58,7 @@ describe('the page of two-phase commit', () => {
     expectGenerated(page, 'scenarios', scenariosTable(twoPhaseCommit, ['storage-loss']));
   });
 
-  test.skipIf(!isDeep)('says what the checker answers', () => {
+  test.skipIf(!isFull)('says what the checker answers', () => {
     const two = { participants: 2 };
     const table = checksTable([
       [
@@ -175,7 +175,7 @@ describe('the page of transactions under locks', () => {
     expectGenerated(page, 'scenarios', markdownTable(head, rows));
   });
 
-  test.skipIf(!isDeep)('says what the checker answers', () => {
+  test.skipIf(!isFull)('says what the checker answers', () => {
     const system: AnySystem = lockedCommit;
     const crashes = (count: number) => ({ crashes: count, loss: false });
     const questions: readonly CheckOptions[] = [
@@ -231,7 +231,7 @@ describe('the page of three-phase commit', () => {
     expectGenerated(page, 'scenarios', scenariosTable(threePhaseCommit, beyond));
   });
 
-  test.skipIf(!isDeep)('says what the checker answers', () => {
+  test.skipIf(!isFull)('says what the checker answers', () => {
     const system: AnySystem = threePhaseCommit;
     const yes = { participants: 2, votes: 'yes' };
     const crashes = (count: number) => ({ crashes: count, duplication: false });
@@ -276,7 +276,7 @@ describe('the page of Paxos Commit', () => {
     expectGenerated(page, 'faster scenarios', scenariosTable(faster, beyond));
   });
 
-  test.skipIf(!isDeep)('says what the checker answers', () => {
+  test.skipIf(!isFull)('says what the checker answers', () => {
     const sized = (participants: number, acceptorFailures: number, leaders: number) => ({
       participants,
       acceptorFailures,

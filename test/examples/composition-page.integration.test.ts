@@ -21,7 +21,7 @@ import { afterAll, expect, test } from 'vitest';
 import { happenings } from '../../src/studies/orchestrators/measure-orchestrators.ts';
 import { orchestratorFigures } from '../../src/studies/orchestrators/orchestrator-figures.ts';
 import { detectorNames, suspicionText } from '../../src/studies/orchestrators/orchestrator-page.ts';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { blocksOf, commandsOf, readersFolder, root, started } from './pages.ts';
 import { stateDiagram } from './state-diagram.ts';
@@ -83,7 +83,7 @@ function checksOf(
   return markdownTable(['parameters', 'scope', 'verdict', 'states, or what is violated'], rows);
 }
 
-test.skipIf(!isDeep)('the page says what the checker answers', () => {
+test.skipIf(!isFull)('the page says what the checker answers', () => {
   const table = checksOf(compositionSystem as AnySystem, [
     { parameters: {}, scope: { loss: false, duplication: false } },
     { parameters: { items: 2 }, scope: { loss: false, duplication: false } },
@@ -93,7 +93,7 @@ test.skipIf(!isDeep)('the page says what the checker answers', () => {
   expectGenerated(page, 'checks', table);
 });
 
-test.skipIf(!isDeep)('the page says what the checker answers about the orchestrator', () => {
+test.skipIf(!isFull)('the page says what the checker answers about the orchestrator', () => {
   const table = checksOf(centralOrchestrator as AnySystem, [
     { parameters: {}, scope: { crashes: 1 } },
     { parameters: {}, scope: { crashes: 0, loss: true, duplication: true } },
@@ -113,7 +113,7 @@ function silenceIn(trace: ReturnType<typeof run>['trace'], afterMs = 0): number 
   return Math.max(...gaps);
 }
 
-test.skipIf(!isDeep)('the page says what the loss of the orchestrator stops', () => {
+test.skipIf(!isFull)('the page says what the loss of the orchestrator stops', () => {
   const systems = [centralOrchestrator, centralOrchestratorWithoutKeys] as readonly AnySystem[];
   const rows = systems.flatMap((system) =>
     Object.entries(system.scenarios ?? {}).map(([scenario, { description }]) => {
@@ -137,7 +137,7 @@ test.skipIf(!isDeep)('the page says what the loss of the orchestrator stops', ()
   expectGenerated(page, 'orchestrator-scenarios', markdownTable(head, rows));
 });
 
-test.skipIf(!isDeep)('the page says what the checker answers about agreement by commitment', () => {
+test.skipIf(!isFull)('the page says what the checker answers about agreement by commitment', () => {
   const questions = [
     { coordination: '2pc', timing: 'synchronous', crashes: 0 },
     { coordination: '2pc', timing: 'synchronous', crashes: 1 },
@@ -157,7 +157,7 @@ test.skipIf(!isDeep)('the page says what the checker answers about agreement by 
   expectGenerated(page, 'commitment-checks', markdownTable(head, rows));
 });
 
-test.skipIf(!isDeep)('the page says how orchestrators differ when one fails', async () => {
+test.skipIf(!isFull)('the page says how orchestrators differ when one fails', async () => {
   const { data, cells } = await orchestratorFigures({
     ...{ quick: false, seed: 1, runs: 1, progress: () => {} },
   });

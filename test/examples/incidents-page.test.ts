@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type CheckOptions, check, describeScope } from 'counterpoint';
 import { incidentSystem, policyNames } from 'counterpoint/patterns';
 import { expect, test } from 'vitest';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { root } from './pages.ts';
 
@@ -23,7 +23,7 @@ test('the page says what each incident is', () => {
   expectGenerated(page, 'incidents', markdownTable(['scenario', 'what happens'], rows));
 });
 
-test.skipIf(!isDeep)('the page says what the checker answers', () => {
+test.skipIf(!isFull)('the page says what the checker answers', () => {
   const questions: readonly CheckOptions<Record<string, unknown>>[] = [
     { parameters: { policy: 'none' } },
     { parameters: { policy: 'none' }, scope: { loss: true } },

@@ -1,5 +1,5 @@
 // Tables, pictures and the story of the page of Multi-Paxos are what the program says today; the table of its
-// store is made by stores-page.test.ts.
+// store is made by stores-page.slow.test.ts.
 import {
   type AnySystem,
   type CheckOptions,
@@ -17,7 +17,7 @@ import {
 import { story } from 'counterpoint/reports';
 import { expect, test } from 'vitest';
 import { bugs, halfQuorums } from '../bugs/multi-paxos-bugs.ts';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { stateDiagram, transitionTable } from './state-diagram.ts';
 
@@ -80,7 +80,7 @@ test('says how each scenario ends: only a lost disk is beyond what it claims', (
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 
-test.skipIf(!isDeep)('says what the checker answers', () => {
+test.skipIf(!isFull)('says what the checker answers', () => {
   const questions: readonly CheckOptions[] = [
     { parameters: { servers: 2, ballots: 1 }, scope: { crashes: 0 } },
     { parameters: { servers: 2, ballots: 1 }, scope: { crashes: 1 } },
@@ -105,7 +105,7 @@ test.skipIf(!isDeep)('says what the checker answers', () => {
   expectGenerated(page, 'checks', markdownTable(head, rows));
 });
 
-test('names the planted bugs, which test/bugs/multi-paxos.test.ts has the checker find', () => {
+test('names the planted bugs, which test/bugs/multi-paxos.slow.test.ts has the checker find', () => {
   const rows = [...bugs, halfQuorums].map(({ name, mutation, parameters, scope, breaks }) => {
     const given = Object.entries({ ...parameters, ...scope });
     return [

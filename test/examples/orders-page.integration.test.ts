@@ -1,14 +1,14 @@
 // docs/orders.md: what it says of orders under orchestrators is what the program says today.
 import { expect, test } from 'vitest';
 import { crashedEverywhere, seen } from '../patterns/order/locked.ts';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { commandsOf, started } from './pages.ts';
 
 const page = 'docs/orders.md';
 
-// `npm test` holds the bounds in test/patterns/order/orchestrated.test.ts.
-test.skipIf(!isDeep)('the page says how long units are locked', () => {
+// The bounds are tested in test/patterns/order/orchestrated.integration.test.ts.
+test.skipIf(!isFull)('the page says how long units are locked', () => {
   const longest = (coordination: string, forMs?: number): string => {
     const ms = Math.max(...crashedEverywhere({ coordination }, forMs).map((one) => one.lockedMs));
     return ms === Number.POSITIVE_INFINITY ? 'for good' : `${ms.toFixed(0)} ms`;

@@ -9,7 +9,7 @@ import {
   proposer,
 } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { stateDiagram, transitionTable } from './state-diagram.ts';
 
@@ -67,7 +67,7 @@ test('says how each scenario ends: only a lost disk is beyond what it claims', (
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 
-test.skipIf(!isDeep)('says what the checker answers', () => {
+test.skipIf(!isFull)('says what the checker answers', () => {
   const set = paxosOverSet as AnySystem;
   const readOne = { acceptors: 2, phase1Quorum: 1, phase2Quorum: 2 };
   const questions: readonly (readonly [AnySystem, CheckOptions])[] = [

@@ -9,7 +9,7 @@ import {
 } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
 import { bugs } from '../bugs/primary-backup-bugs.ts';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { stateDiagram, transitionTable } from './state-diagram.ts';
 
@@ -45,7 +45,7 @@ test('says how each scenario ends: only a lost disk is beyond what it assumes', 
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 
-test.skipIf(!isDeep)('says what the checker answers', () => {
+test.skipIf(!isFull)('says what the checker answers', () => {
   const questions: readonly CheckOptions[] = [
     {
       parameters: { servers: 2, clients: 1, operations: 1, paired: true, patience: 1, views: 2 },

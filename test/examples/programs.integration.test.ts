@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = join(root, 'docs/examples');
@@ -32,7 +32,7 @@ test('define and run: two machines commit in one round of votes', async () => {
   ]);
 });
 
-test.skipIf(!isDeep)(
+test.skipIf(!isFull)(
   'check: with restarts everyone can still decide, without them a participant waits',
   async () => {
     const lines = (await printed('2-check.ts')).split('\n');
@@ -43,7 +43,7 @@ test.skipIf(!isDeep)(
   },
 );
 
-test.skipIf(!isDeep)('swap a rule: a participant that decides alone breaks agreement', async () => {
+test.skipIf(!isFull)('swap a rule: a participant that decides alone breaks agreement', async () => {
   const text = await printed('4-swap-a-rule.ts');
   expect(text).toMatch(/^my-commit\/impatient: violated\n\nagreement is violated\. /);
   expect(text).toMatch(/In the end coordinator is in committed; p1 is in aborted/);
@@ -54,7 +54,7 @@ test('abstract model: the counts of TCommit are the published ones', async () =>
   expect(await printed('5-abstract-model.ts')).toBe('holds: 34 states, 94 generated, depth 7\n');
 });
 
-test.skipIf(!isDeep)(
+test.skipIf(!isFull)(
   'lease: safe on clocks that drift when it is given up early, and only then',
   async () => {
     expect((await printed('7-lease.ts')).trimEnd().split('\n')).toEqual([

@@ -7,7 +7,7 @@ import {
   quorumThreePhaseCommit,
 } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { checksTable, costsTable, scenariosTable } from './commit-page.ts';
 import { expectGenerated } from './generated.ts';
 import { stateDiagram, transitionTable } from './state-diagram.ts';
@@ -37,7 +37,7 @@ test('says how each scenario ends', () => {
   expectGenerated(page, 'enhanced scenarios', scenariosTable(enhanced, beyond));
 });
 
-test.skipIf(!isDeep)('says what the checker answers', () => {
+test.skipIf(!isFull)('says what the checker answers', () => {
   const yes = (participants: number, elections: number) => ({
     participants,
     elections,

@@ -3,7 +3,7 @@ import { type CheckOptions, check, describeScope, run } from 'counterpoint';
 import { deskMachine, serviceSystem } from 'counterpoint/patterns';
 import { expect, test } from 'vitest';
 import { fullOptions } from '../../src/patterns/services/options.ts';
-import { isDeep } from '../sizes.ts';
+import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { transitionTable } from './state-diagram.ts';
 
@@ -13,7 +13,7 @@ test('the rules of the desk are those that run', () => {
   expectGenerated(page, 'desk', transitionTable(deskMachine('x', fullOptions('x', {}))));
 });
 
-test.skipIf(!isDeep)('the page says what the checker answers', () => {
+test.skipIf(!isFull)('the page says what the checker answers', () => {
   const questions: readonly CheckOptions<Record<string, unknown>>[] = [
     { parameters: {}, scope: { crashes: 0, loss: false, duplication: false } },
     { parameters: {}, scope: { crashes: 1 } },

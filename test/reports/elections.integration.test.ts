@@ -24,7 +24,7 @@ import {
   splitPoints,
   splitProbability,
 } from '../../src/studies/raft/split-votes.ts';
-import { isDeep, sampled } from '../sizes.ts';
+import { isFull, sampled } from '../sizes.ts';
 
 interface Published {
   readonly splitVote: {
@@ -123,7 +123,7 @@ describe('split votes', () => {
   });
 });
 
-describe.skipIf(!isDeep)('election times over a wide area', () => {
+describe.skipIf(!isFull)('election times over a wide area', () => {
   test.each(sampled(wideArea, 3).map((one) => [one.says, one] as const))(
     '%s: mean and percentiles within 3 % of the published ones, p99 within 10 %',
     (_, one) => {

@@ -18,7 +18,7 @@ import {
   send,
 } from '../../src/index.ts';
 import { legal, questionOf, recipes, systemOf } from '../checker/random-systems.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 type Ask = { readonly type: 'TAKE' } | { readonly type: 'PUT' };
 
@@ -216,7 +216,7 @@ test('what a run has lost a check without faults finds lost, too', () => {
       for (const { kind } of lost) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
       expect(violated).toEqual(expect.arrayContaining(lost.map(({ name }) => name)));
     }),
-    { seed: 1, numRuns: sized(3000, 300) },
+    { seed: 1, numRuns: deepSized(3000, 300) },
   );
-  for (const compared of kinds.values()) expect(compared).toBeGreaterThan(sized(50, 5));
+  for (const compared of kinds.values()) expect(compared).toBeGreaterThan(deepSized(50, 5));
 });

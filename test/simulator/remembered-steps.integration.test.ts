@@ -16,7 +16,7 @@ import {
 import { kvRaft, raft, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { optionsOfRun } from '../../src/statistics/index.ts';
 import { recipes, systemOf } from '../checker/random-systems.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 /** What a run comes to; with a trace, none of its steps is remembered. */
 function toldOf(system: AnySystem, options: RunOptions): unknown {
@@ -43,7 +43,7 @@ test('random systems run as without remembered steps', () => {
       const system = systemOf({ ...recipe, bound: 'none' });
       expectNoDifference(system, 6, (seed) => ({ seed, horizonMs: 400 }));
     }),
-    { seed: 1, numRuns: sized(2000, 60) },
+    { seed: 1, numRuns: deepSized(2000, 60) },
   );
 });
 
@@ -52,7 +52,7 @@ test.each([
   ['raft', raft, 15],
   ['kv-raft', kvRaft, 8],
 ] as const)('hostile runs of %s, too', (_, system: AnySystem, seeds) => {
-  expectNoDifference(system, sized(20 * seeds, seeds), (seed) =>
+  expectNoDifference(system, deepSized(20 * seeds, seeds), (seed) =>
     optionsOfRun(system, { seed: 1, runs: 1, preset: 'swarm' }, seed),
   );
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { check, run } from '../../src/index.ts';
 import { executedWorkflow } from '../../src/workflows/engines/index.ts';
 import { readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 
 const read = (definition: object) => readWorkflow(JSON.stringify(definition), 'test');
@@ -35,7 +35,7 @@ test('without crashes, a check under an orchestrator and the findings agree', ()
       expect([verdictFor('waits'), 'unknown']).toContain(verdicts['it never waits forever']);
       if (kinds.has('waits') || kinds.has('half done')) violated++;
     }),
-    { seed: 23, numRuns: sized(200, 12) },
+    { seed: 23, numRuns: deepSized(200, 12) },
   );
   expect(violated).toBeGreaterThan(0);
 });

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { type AnySystem, check, run } from '../../src/index.ts';
 import { readWorkflow, workflowFindings, workflowSystem } from '../../src/workflows/index.ts';
 import { root } from '../cli/terminal.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 
 const systemOf = (text: string): AnySystem =>
@@ -30,7 +30,7 @@ test('a check of the statechart and the findings of the definition agree', () =>
       expect(verdictOf('no step has its effect twice')).toBe('holds');
       if (kinds.has('waits') || kinds.has('half done')) violated++;
     }),
-    { seed: 23, numRuns: sized(400, 25) },
+    { seed: 23, numRuns: deepSized(400, 25) },
   );
   expect(violated).toBeGreaterThan(2);
 });

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../src/workflows/data/json.ts';
 import { type MachineDefinition, readWorkflow, writeWorkflow } from '../../src/workflows/index.ts';
 import { root } from '../cli/terminal.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 import { recordedCases } from './recorded.ts';
 
@@ -66,7 +66,7 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
         expect(read).toEqual(JSON.parse(JSON.stringify(changed)));
         expect(JSON.stringify(read)).toBe(JSON.stringify(changed));
       }),
-      { seed: 7, numRuns: sized(500, 40) },
+      { seed: 7, numRuns: deepSized(500, 40) },
     );
   });
 

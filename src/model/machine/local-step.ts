@@ -3,7 +3,7 @@
  * actions that XState returns into data.
  *
  * XState's documented `transition()` creates a temporary actor for each call. Reusing one actor scope is ten times
- * faster. test/contract/local-step.test.ts checks that both give the same result.
+ * faster. test/contract/local-step.integration.test.ts checks that both give the same result.
  */
 import type {
   AnyMachineSnapshot,

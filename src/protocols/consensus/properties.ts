@@ -3,7 +3,7 @@
  * processes mark: `proposed` with `{ value }` when a process may begin to speak for a value, and `decided`
  * with `{ value }` once its decision may be relied upon. Values are plain data and stay opaque. Who must
  * decide, and when it may rightly wait, each protocol says itself; the contract suite
- * (test/contract/consensus.test.ts) asks it of all.
+ * (test/contract/consensus.slow.test.ts) asks it of all.
  */
 
 import { canonical } from '../../model/data/plain-data.ts';

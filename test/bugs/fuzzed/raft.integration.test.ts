@@ -96,7 +96,7 @@ const special: readonly FuzzedProtocol[] = [
  * Left to others. With never-backs-up, refusals and repetitions chase each other once in every round trip until the
  * horizon: a run that is long enough for the sound protocol to settle has tens of thousands of decisions, and
  * shrinking one takes minutes. The checker finds it by `progress` (raft-bugs.ts), and a single run of the contract of
- * replicated logs ends stuck (test/contract/replicated-log.test.ts, catching up).
+ * replicated logs ends stuck (test/contract/replicated-log.integration.test.ts, catching up).
  */
 const byOthers = ['never-backs-up'];
 const elsewhere = [...byOthers, ...special.flatMap((one) => one.bugs.map(({ name }) => name))];

@@ -22,7 +22,7 @@ import {
 } from '../../../src/patterns/index.ts';
 import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 import oracle from '../../calibration/composition-times.json' with { type: 'json' };
-import { isDeep } from '../../sizes.ts';
+import { isFull } from '../../sizes.ts';
 import { estimated, holds, rate, unitMs } from '../services/queue.ts';
 
 const worked = (id: string) =>
@@ -114,7 +114,7 @@ describe('time of a composition of exponential steps', () => {
     expect(holds(measured(plan, {}, { input }).mean, result.mean ?? 0)).toBe(true);
   });
 
-  test.skipIf(!isDeep)('is another with another law, or another composition (controls)', () => {
+  test.skipIf(!isFull)('is another with another law, or another composition (controls)', () => {
     const fixed = measured(parallel(...three), { time: constant(unitMs) });
     expect(holds(fixed.mean, worked('parallel').result.mean ?? 0)).toBe(false);
     const two = measured(parallel(task('one'), task('one')));

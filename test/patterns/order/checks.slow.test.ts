@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, variant } from '../../../src/index.ts';
 import { orderIsolation, orderSystem } from '../../../src/patterns/index.ts';
-import { sized } from '../../sizes.ts';
+import { deepSized } from '../../sizes.ts';
 
 const asked = (
   system: AnySystem,
@@ -20,8 +20,8 @@ describe('with any refusal, loss, duplication and', () => {
     expect(asked(orderSystem, { coordination })).toEqual(holds);
   });
 
-  test(`${sized(1, 0)} crashes, choreography holds`, () => {
-    const scope = { crashes: sized(1, 0) };
+  test(`${deepSized(1, 0)} crashes, choreography holds`, () => {
+    const scope = { crashes: deepSized(1, 0) };
     expect(asked(orderSystem, { coordination: 'choreography' }, scope)).toEqual(holds);
   });
 });

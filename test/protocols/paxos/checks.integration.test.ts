@@ -14,7 +14,7 @@ import { paxos, paxosOverSet, progressQuestion } from '../../../src/protocols/in
 const overSet = paxosOverSet as AnySystem;
 const invariants = paxos.properties.map(({ name }) => name);
 
-// More in test/bugs/paxos.test.ts (the questions that bugs are found in) and test/deep/paxos.test.ts.
+// More in test/bugs/paxos.integration.test.ts (the questions that bugs are found in) and test/deep/paxos.test.ts.
 describe('it is safe and waits for nobody as long as quorums last', () => {
   const proofs: readonly (readonly [string, AnySystem, CheckOptions])[] = [
     [

@@ -3,7 +3,7 @@ import { type AnySystem, constant, run, variant } from 'counterpoint';
 import { primaryBackup } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
 import { bugs, type ReplicationBug } from '../../bugs/primary-backup-bugs.ts';
-import { isDeep } from '../../sizes.ts';
+import { isFull } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 
 const system = primaryBackup as AnySystem;
@@ -83,7 +83,7 @@ describe('scenarios', () => {
   });
 });
 
-test.skipIf(!isDeep)('200 swarm profiles: safe, and every one that waits says why', () => {
+test.skipIf(!isFull)('200 swarm profiles: safe, and every one that waits says why', () => {
   const seen = expectExplained(200);
   for (const what of ['recovered', 'blocked', 'went on'])
     expect(seen.get(what) ?? 0, what).toBeGreaterThan(10);

@@ -14,7 +14,7 @@ import {
 import { serializability } from '../../../src/protocols/commit/two-phase-commit/locks/properties.ts';
 import { lockedCommit } from '../../../src/protocols/index.ts';
 import { bugs } from '../../bugs/locked-commit-bugs.ts';
-import { isDeep } from '../../sizes.ts';
+import { isFull } from '../../sizes.ts';
 import { expectLocksExplained } from './locks-explained.ts';
 
 const system = lockedCommit as AnySystem;
@@ -157,7 +157,7 @@ test('without two phases there are orders that nothing explains: a cycle of comm
   expect(found?.verdict).toBe('violated');
 });
 
-test.skipIf(!isDeep)(
+test.skipIf(!isFull)(
   '200 swarm profiles: explainable orders, and nobody waits without a reason',
   () => {
     const seen = expectLocksExplained(200);

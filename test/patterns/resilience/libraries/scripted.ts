@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { vi } from 'vitest';
 import { constant } from '../../../../src/index.ts';
 import type { Policy } from '../../../../src/patterns/resilience/index.ts';
-import { sized } from '../../../sizes.ts';
+import { deepSized } from '../../../sizes.ts';
 import { called } from '../guarded-calls.ts';
 
 /** A call: when it is made, how long work on it takes, and what that comes to. */
@@ -29,8 +29,8 @@ export class Scream extends Error {}
 
 const overMs = 100_000;
 
-/** So many random scripts of each policy; test/deep/libraries.test.ts takes more. */
-export const scripts = sized(600, 10);
+/** So many random scripts of each policy; the deep tier takes more. */
+export const scripts = deepSized(600, 10);
 
 /**
  * Makes the calls through a library. `guard` is given the work of each call and makes it, or does not; `named` says what
