@@ -171,19 +171,22 @@ Examples:
   ${command} history - --model register --json < history.edn
 ${exits}`,
   workflow: (command) => `
-FILE is a definition in Amazon States Language, in JSON or YAML; placeholders such as \${Function} can stand in it.
-Every way is looked at on which tasks succeed, fail, time out or are never answered, and each finding comes with
-its shortest story. With --input or --mocks the definition is executed once in virtual time.
+Checks every execution in which tasks succeed, fail, time out or never respond. Each finding has a rule, a severity, a
+line, a counterexample and a fix. A folder is searched for workflows, and what is skipped is listed. With --input or
+--mocks, a definition in Amazon States Language is executed once in virtual time instead.
 
 FILE can also be a module (.ts, .js) that exports a composition of services: it must always end, leave no call under
 way, and reach every step. Of several compositions in a module, order.ts#order is the one named order.
 
 Examples:
   ${command} workflow order.asl.json
+  ${command} workflow trip.bpmn --picture trip.svg
+  ${command} workflow . --fail-on warning --sarif findings.sarif
   ${command} workflow order.asl.json --undo ChargeCard=RefundCard
   ${command} workflow order.asl.json --input order.json --mocks mocks.json --case SoldOut
 
-Exit codes: 0 nothing hangs or stays half done, 1 something does, or the execution failed, 3 the budget ran out.
+Exit codes: 1 a finding is at least as severe as --fail-on, or the execution failed; otherwise 2 a workflow could not be
+read, 3 the analysis is incomplete, 0 none of these.
 `,
   alerts: (command) => `
 The incident runs in virtual time while a simulated monitor scrapes every node. The rules are evaluated as

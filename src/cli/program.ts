@@ -1,9 +1,11 @@
 /** Declares the sub-commands and their options. */
 import { Command, Option } from 'commander';
+import { failLevels } from '../findings/policy.ts';
 import { release } from '../model/release.ts';
 import { drawing, pairs, positive, seed, shard, wholeNumber } from './arguments/arguments.ts';
 import { validateFileArguments } from './arguments/file-arguments.ts';
 import type { RunArguments } from './arguments/run-situation.ts';
+import type { WorkflowArguments } from './arguments/workflow-options.ts';
 import type { AlertArguments } from './commands/alerts.ts';
 import type { CheckArguments } from './commands/check.ts';
 import type { ComparePageArguments } from './commands/compare.ts';
@@ -14,7 +16,6 @@ import type { HistoryArguments } from './commands/history.ts';
 import type { ListArguments } from './commands/list.ts';
 import type { MergeArguments } from './commands/merge.ts';
 import type { ReplayArguments } from './commands/replay.ts';
-import type { WorkflowArguments } from './commands/workflow.ts';
 import { epilogue, summaries } from './help.ts';
 import type { ExitCode, Io } from './io.ts';
 
@@ -340,7 +341,18 @@ export function programOf(
   add('workflow', 'FILE|DIR ... [options]')
     .argument(
       '<files...>',
-      'a definition in Amazon States Language, the Open Workflow format or BPMN 2.0, - for standard input, or a module that exports a composition; of several files, or of a folder, the findings are a table',
+      'files or folders with Amazon States Language (also in templates and Terraform plans), BPMN 2.0 or the Open Workflow format; - for standard input; or a module that exports a composition',
+    )
+    .addOption(
+      new Option(
+        '--fail-on <severity>',
+        'the least severity that gives exit code 1; default error',
+      ).choices(failLevels),
+    )
+    .option('--sarif <file>', 'also write the findings in SARIF 2.1.0')
+    .option(
+      '--config <file>',
+      'suppressions, compensations and idempotent tasks; default counterpoint.config.json',
     )
     .option(
       '--undo <task=undo...>',
@@ -349,7 +361,7 @@ export function programOf(
     )
     .option(
       '--picture <file.svg>',
-      'draw it, with the way of the first finding or of the execution',
+      'draw it, with the path of the first finding or of the execution',
       drawing,
     )
     .option(
@@ -367,9 +379,10 @@ export function programOf(
     )
     .addOption(json)
     .action((files: readonly string[], given: WorkflowArguments) =>
-      finish(
-        import('./commands/workflow.ts').then((loaded) => loaded.workflowCommand(files, given, io)),
-      ),
+      finishLong(async () => {
+        const { workflowCommand } = await import('./commands/workflow.ts');
+        return workflowCommand(files, given, io);
+      }),
     );
 
   add('compare', '[SYSTEM ...] [options]')

@@ -59,3 +59,9 @@ export interface AnalysisControl<F extends SourceFinding = SourceFinding> {
   /** Read after each `onProgress`. Once it is aborted, the analysis returns an incomplete result. */
   readonly signal?: { readonly aborted: boolean };
 }
+
+/** `what` as a sentence. A name at its beginning keeps its case. */
+export function sentenceOf({ what, states }: SourceFinding): string {
+  const isName = !what.startsWith('the ') && states.some((name) => what.startsWith(name));
+  return `${isName ? what : what.charAt(0).toUpperCase() + what.slice(1)}.`;
+}

@@ -3,8 +3,9 @@
  * done. Compositions of services are checked, too. Read `checks/findings.ts` first.
  */
 export { bpmnFindings } from './bpmn/findings.ts';
+export type { BpmnProcess } from './bpmn/graph.ts';
 export { bpmnModel } from './bpmn/model.ts';
-export { type BpmnProcess, isBpmn, readBpmn } from './bpmn/read.ts';
+export { isBpmn, readBpmn } from './bpmn/read.ts';
 export { longestTime } from './checks/duration.ts';
 export { workflowFindings } from './checks/findings.ts';
 export { compositionFindings } from './compositions/findings.ts';

@@ -198,11 +198,12 @@ describe('a workflow file stands where a system does', () => {
     folder.remove();
     expect(out).not.toMatch(/(Event|Gateway|Activity|Flow|Process)_|[{}]/);
     expect(out.slice(out.indexOf('A shortest way'))).toBe(
-      `A shortest way to violate nothing is stuck (2 steps):
-At first In stock? is next.
+      `A shortest way to violate nothing is stuck (3 steps):
+At first the process has not started.
 
-    1.  In stock? chooses Pack.
-    2.  Pack succeeds.
+    1.  The process starts.
+    2.  In stock? chooses Pack.
+    3.  Pack succeeds.
 
 In the end the gateway after Pack and Order more waits for Order more.
 This path violates nothing is stuck.

@@ -34,6 +34,10 @@ const request = { type: 'REQUEST', service: 'card', call: 'k' };
 const deploys = [{ type: 'DEPLOY', release: 2 }];
 const series = new monitoring.SeriesStore();
 const baseline = { known: { mean: 0, deviation: 1 } };
+const bpmnProcess = await workflows.readBpmn(
+  '<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"><process id="p"><task id="t"/></process></definitions>',
+  'a.bpmn',
+);
 const definition = workflows.readWorkflow(
   '{"StartAt":"Done","States":{"Done":{"Type":"Succeed"}}}',
   'done.asl.json',
@@ -189,6 +193,7 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
     services: workflows.answering,
   }),
   workflowFindings: of((options) => workflows.workflowFindings(definition, options)),
+  bpmnFindings: of((options) => workflows.bpmnFindings(bpmnProcess, options)),
   compositionFindings: of((options) => workflows.compositionFindings(card, options)),
 };
 
@@ -199,7 +204,7 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
  */
 export const withoutOptions = `
   SeriesStore Total UserMistake acknowledgedWrites answering apply assertModel assertWritable attempt blockOf
-  bpmnFindings bpmnModel builtInModel builtInSystem builtInSystems chartSvg choice clientMachine compile
+  bpmnModel builtInModel builtInSystem builtInSystems chartSvg choice clientMachine compile
   compositionDesk compute constant contradictionSentence crashPointsOf defineComposition defineExporter
   delayAt describeDecision describeDistribution describeDuration describeMessage describeOperation
   describePolicies describeScope describeValue deskMachine detectorNamed differencesOf durabilityOf durationMs

@@ -1,9 +1,8 @@
 // The Open Workflow format (Serverless Workflow DSL 1.0): the same questions, and what only this format can have wrong.
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
-import { root } from '../cli/terminal.ts';
+import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
 const head = "document: { dsl: '1.0.3', namespace: test, name: test, version: '0.1.0' }\n";
 const read = (text: string) => readWorkflow(`${head}${text}`, 'test.yaml');
@@ -13,8 +12,8 @@ const told = (text: string) =>
       `${kind}: ${states.join(', ')}${story.length > 0 ? ` (${story.at(-1)})` : ''}`,
   );
 
-const shared = join(root, '../shared/workflows/public/08-ev-charging.workflow.yaml');
-test.runIf(existsSync(shared))(
+const shared = sharedPath('workflows/public/08-ev-charging.workflow.yaml');
+test.runIf(hasSharedData('workflows/public'))(
   'the example of the specification charges a session that just began',
   () => {
     const { findings, isComplete } = workflowFindings(
@@ -77,7 +76,45 @@ describe('the questions of States Language', () => {
   });
 });
 
+describe('the order of tasks', () => {
+  const rules = (text: string) =>
+    workflowFindings(read(text)).findings.map(({ rule, states }) => `${rule}: ${states[0]}`);
+  const post = 'call: http, with: { method: post }';
+
+  test('a task that is skipped does not follow its `then`', () => {
+    const text =
+      'do: [{ stop: { if: .empty, set: {}, then: end } }, { paid: { listen: { to: {} } } }]';
+    expect(rules(text)).toEqual(['unbounded-wait: paid']);
+  });
+
+  test('a case of a nested switch runs on into the next', () => {
+    const list = (then: string) =>
+      `do: [{ decide: { do: [{ which: { switch: [{ a: { when: .ok, then: accept } }, { b: { then: reject } }] } }, { accept: { ${post}${then} } }, { reject: { ${post} } }] } }]`;
+    expect(rules(list(''))).toEqual(['switch-fallthrough: accept']);
+    expect(rules(list(', then: exit'))).toEqual([]);
+  });
+
+  test('the tasks for each event of a `listen` are checked', () => {
+    const each = ['acquireLock', 'work', 'releaseLock'].map((name) => `{ ${name}: { ${post} } }`);
+    const text = `do: [{ orders: { timeout: { after: PT1H }, listen: { to: {} }, foreach: { do: [${each}] } } }]`;
+    expect(workflowFindings(read(text)).findings.map(({ kind }) => kind)).toContain('half done');
+  });
+
+  test('a retry needs a limit', () => {
+    const tried = (limit: string) =>
+      `do: [{ order: { try: [{ chargeCard: { ${post} } }, { ship: { ${post} } }], catch: { retry: { delay: PT1S${limit} } } } }]`;
+    expect(rules(tried(''))).toContain('unbounded-loop: order');
+    expect(rules(tried(', limit: { attempt: { count: 3 } }'))).not.toContain(
+      'unbounded-loop: order',
+    );
+  });
+});
+
 test.each([
+  [
+    order('- a: { try: [{ b: { call: x } }], catch: { retry: often } }'),
+    /there is no policy "often"/,
+  ],
   [
     order('- a: { call: http, then: chargeCrad }'),
     /do.a: there is no task "chargeCrad".*"chargeCard"/,

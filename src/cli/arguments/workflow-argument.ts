@@ -15,7 +15,7 @@ import type { MachineDefinition } from '../../workflows/index.ts';
 import { tasksOf } from '../../workflows/system/engine.ts';
 import { readText } from '../files/files.ts';
 
-const workflowFile = /\.(json|ya?ml|bpmn|template)(#[^/\\]*)?$/i;
+const workflowFile = /\.(json|ya?ml|asl|bpmn2?|xml|template|tftpl|tpl|tf|tfstate)(#[^/\\]*)?$/i;
 
 /** Whether the name is that of a workflow file, or of a state machine within a template: `template.yaml#Order`. */
 export const isWorkflowFile = (typed: string): boolean => workflowFile.test(typed);

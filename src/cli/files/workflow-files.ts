@@ -1,54 +1,88 @@
-/** Finds workflow files in a folder. */
-import { readdir, readFile, stat } from 'node:fs/promises';
+/** Finds the workflow files of a folder, and names what it leaves out. */
+import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isUserMistake } from '../../index.ts';
+import { detect, isNamedWorkflow } from '../../workflows/sources/detect.ts';
+import { fileReason } from './reading.ts';
 import { textOf } from './text.ts';
 
+/** A file to read as a workflow, or with `skipped` the reason not to. */
 export interface FoundFile {
   /** As it was typed, with the path within the folder. */
   readonly path: string;
-  readonly text: string;
-  /** Why the file cannot be read, though it seems to hold a workflow. */
-  readonly refused?: string;
+  readonly skipped?: string;
 }
 
-const skipped = ['node_modules', 'dist', 'coverage'];
-const named = /\.(json|ya?ml|bpmn|template)$/i;
-/** Larger files hold data. */
-const mostBytes = 5_000_000;
+/** They hold the files of others, or copies. */
+const generated = /^(node_modules|dist|coverage|\..*)$/;
+const dataFile = /\.(json|ya?ml|xml|template|\w*tpl|tfstate)(\.gz)?$/i;
+const binaryFile =
+  /\.(png|jpe?g|gif|webp|ico|pdf|zip|jar|war|class|woff2?|ttf|mp[34]|so|dll|exe|wasm|pyc)$/i;
+/** Larger files are not opened, unless their name says that they hold a workflow. */
+const maxBytes = 50_000_000;
 
-/** Whether the text holds a definition: in a template as a text, its quotes are escaped. */
-const isWorkflow = (text: string): boolean =>
-  (!/^\s*\[/.test(text) && /["'\s{\\]StartAt\\?["']?\s*:/.test(text)) ||
-  /BPMN\/20100524/.test(text) ||
-  (/^document:/m.test(text) && /^\s+dsl:/m.test(text));
-
-/** All files below the folder that hold a workflow, by name. */
-export async function workflowFilesIn(folder: string, cwd: string): Promise<readonly FoundFile[]> {
-  const entries = await readdir(resolve(cwd, folder), { withFileTypes: true });
+/** All candidates below the folder, by name. Symbolic links are followed, and each file is listed once. */
+export async function workflowFilesIn(
+  folder: string,
+  cwd: string,
+  isExcluded: (path: string) => boolean,
+  seen = new Set<string>(),
+): Promise<readonly FoundFile[]> {
   const found: FoundFile[] = [];
-  for (const entry of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory()) {
-      if (!entry.name.startsWith('.') && !skipped.includes(entry.name))
-        found.push(...(await workflowFilesIn(path, cwd)));
-      continue;
+  const visit = async (path: string, name: string | undefined): Promise<string | undefined> => {
+    const full = await realpath(resolve(cwd, path));
+    const info = await stat(full);
+    if (name === '.git' || seen.has(full)) return undefined;
+    if (info.isDirectory()) {
+      if (name !== undefined && isExcluded(path)) return 'excluded by the config file';
+      if (name !== undefined && generated.test(name))
+        return 'a hidden or generated folder; name it to have it read';
+      seen.add(full);
+      for (const entry of (await readdir(full)).sort()) await attempt(join(path, entry), entry);
+      return undefined;
     }
-    if (!entry.isFile() || !named.test(entry.name)) continue;
-    if ((await stat(resolve(cwd, path))).size > mostBytes) continue;
-    const file = decoded(await readFile(resolve(cwd, path)), path);
-    if (/\.bpmn$/i.test(path) || isWorkflow(file.text)) found.push(file);
-  }
+    if (!info.isFile() || binaryFile.test(path)) return undefined;
+    if (info.size > maxBytes && !isNamedWorkflow(path))
+      return dataFile.test(path)
+        ? `larger than ${maxBytes / 1e6} MB; name it to have it read`
+        : undefined;
+    const detection = detect(
+      isNamedWorkflow(path) ? '' : decoded(await readFile(full), path),
+      path,
+    );
+    if (detection.is === 'other') return undefined;
+    if (detection.is === 'skipped') return detection.reason;
+    if (isExcluded(path)) return 'excluded by the config file';
+    seen.add(full);
+    found.push({ path });
+    return undefined;
+  };
+  const attempt = async (path: string, name: string | undefined): Promise<void> => {
+    try {
+      const skipped = await visit(path, name);
+      if (skipped !== undefined) found.push({ path, skipped });
+    } catch (error) {
+      if (!(error instanceof Error && 'code' in error)) throw error;
+      // The reader reports a workflow that it cannot open as an error.
+      found.push(
+        isNamedWorkflow(path) && !isExcluded(path)
+          ? { path }
+          : { path, skipped: fileReason(error) },
+      );
+    }
+  };
+  await attempt(folder, undefined);
   return found;
 }
 
-/** A file in a foreign encoding is read as bytes, to tell whether its refusal concerns a workflow. */
-function decoded(bytes: Uint8Array, path: string): FoundFile {
+/** A file in another encoding is examined as bytes. If it holds a workflow, the reader then says what is wrong. */
+function decoded(bytes: Uint8Array, path: string): string {
   try {
-    return { path, text: textOf(bytes, path) };
+    return textOf(bytes, path);
   } catch (error) {
     if (!isUserMistake(error)) throw error;
-    return { path, text: Buffer.from(bytes).toString('latin1'), refused: error.message };
+    const text = Buffer.from(bytes).toString('latin1');
+    return text.includes('\0') && !dataFile.test(path) ? '' : text.replaceAll('\0', '');
   }
 }
 

@@ -1,19 +1,16 @@
-/** What `workflow` prints: the findings with their shortest stories, or an execution. */
-
+/** What `workflow` prints: findings with their counterexamples, or an execution. */
+import { sentenceOf, severities } from '../../findings/finding.ts';
+import { type FailOn, fails } from '../../findings/policy.ts';
+import type { WorkflowReport } from '../../studies/workflows/workflow-reports.ts';
 import {
   countOf,
   kinds,
   shortNames,
   summaryOf,
   unfinishedWords,
-  type WorkflowReport,
-} from '../../studies/workflows/workflow-reports.ts';
-import type {
-  ExecutionResult,
-  Finding,
-  longestTime,
-  WorkflowAnswer,
-} from '../../workflows/index.ts';
+  type WorkflowResults,
+} from '../../studies/workflows/workflow-summary.ts';
+import type { ExecutionResult, Finding, longestTime } from '../../workflows/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { asSentence, paint, table, wrapped } from './layout.ts';
@@ -21,98 +18,100 @@ import { counted } from './words.ts';
 
 export interface FindingsDetails {
   readonly command: string;
-  readonly isComposition?: boolean;
+  readonly failOn: FailOn;
+  /** Of a single workflow in Amazon States Language. */
+  readonly longest?: ReturnType<typeof longestTime> | undefined;
+  /** Whether the file states its compensations, as BPMN does. Otherwise they are inferred. */
+  readonly statesCompensations?: boolean;
+  /** Sentences for the end, such as the files that were written. */
+  readonly remarks: readonly string[];
 }
 
-/** The most severe first. */
-const order = [
-  'waits',
-  'half done',
-  'under way',
-  'hidden',
-  'unreachable',
-  'uncaught',
-  'twice',
-  'runs on',
-  'endless',
-] as const;
-/** Of each kind; `--json` has all. */
-const mostOfAKind = 5;
+/** `--json` has all of them. */
+const [maxOfARule, maxSteps] = [10, 40];
 
 export function findingsText(
-  { findings, undoing, distinct, isComplete }: WorkflowAnswer,
-  longest: ReturnType<typeof longestTime> | undefined,
-  { command, isComposition = false }: FindingsDetails,
+  report: WorkflowReport,
+  results: WorkflowResults,
+  details: FindingsDetails,
   io: Io,
 ): string {
+  const { findings, undoing, distinct, isComplete, checked, notChecked } = report;
+  const { command, longest, statesCompensations = false } = details;
   const { width, hasColour } = io;
-  const shown = order.flatMap((kind) => {
-    const all = findings.filter((one) => one.kind === kind);
-    const rest = all.length - mostOfAKind;
-    return [
-      ...all.slice(0, mostOfAKind).map((one) => findingText(one, io)),
-      ...(rest > 0 ? [wrapped(`... and ${rest} more like this; --json has them.`, width, 2)] : []),
-    ];
+  const seen = new Map<string, number>();
+  const shown = findings.filter(({ rule }) => {
+    seen.set(rule, (seen.get(rule) ?? 0) + 1);
+    return (seen.get(rule) as number) <= maxOfARule;
   });
-  const pairs = [...undoing].map(([task, undo]) => `${undo} undoes ${task}`);
-  const looked = `Looked at ${counted(distinct, 'state')}, with ${isComposition ? 'services that succeed, fail or time out, and any data' : 'tasks that succeed, fail, time out or are never answered'}.`;
+  const pairs = Object.entries(undoing).map(([task, undo]) => `${undo} undoes ${task}`);
+  const listed =
+    pairs.length > maxSteps
+      ? [...pairs.slice(0, maxSteps), `${pairs.length - maxSteps} more`]
+      : pairs;
+  const sentences = [
+    shown.length < findings.length &&
+      `${counted(findings.length - shown.length, 'more finding')} of the same rules; --json lists all.`,
+    longest !== undefined && longestWords(longest),
+    pairs.length > 0 &&
+      (statesCompensations
+        ? `${listed.join('; ')}.`
+        : `Assumed: ${listed.join('; ')}. Change it with --undo TASK=UNDO.`),
+    isComplete
+      ? `Checked in ${counted(distinct, 'state')}: ${checked.join(', ')}.`
+      : `The analysis is incomplete after ${counted(distinct, 'state')}, so there can be more findings. --max-states raises the budget.`,
+    notChecked.length > 0 && `Not checked: ${notChecked.join('; ')}.`,
+  ];
   const verdict =
-    findings.length === 0
-      ? paint('green', nothingWords(pairs.length > 0, isComplete, isComposition), hasColour)
-      : `${findings.length === 1 ? 'One finding' : `${findings.length} findings`}:`;
+    findings.length > 0
+      ? `${severityCounts(findings)}:`
+      : isComplete
+        ? paint('green', 'Nothing found.', hasColour)
+        : 'Nothing found so far.';
   return [
-    `${paint('dim', command, hasColour)}\n\n`,
-    `${verdict}\n\n`,
-    ...shown,
-    longest === undefined ? '' : wrapped(longestWords(longest), width),
-    undoingWords(pairs, longest === undefined && !isComposition, width),
-    wrapped(
-      isComplete ? looked : `${looked} The budget ended there; there can be more findings.`,
-      width,
-    ),
+    `${paint('dim', command, hasColour)}\n\n${verdict}\n\n`,
+    ...shown.map((one) => findingText(one, report.file, io)),
+    ...sentences.map((one) => (one === false ? '' : wrapped(one, width))),
+    closingText(results, details, io),
   ].join('');
 }
 
-/** Without a task that undoes another, the question what stays half done was not asked. */
-function nothingWords(hasPairs: boolean, isComplete: boolean, isComposition: boolean): string {
-  const ends = isComposition
-    ? 'it always ends, with no call under way, and reaches every step'
-    : 'it never waits for a lost answer';
-  const what = `${ends}${hasPairs ? ', and leaves nothing half done' : ''}`;
-  return `Nothing found${isComplete ? `: ${what}.` : ' so far.'}`;
+/** `2 errors, 1 note` */
+const severityCounts = (findings: readonly Finding[]): string =>
+  severities
+    .map((level) => [level, findings.filter(({ severity }) => severity === level).length] as const)
+    .flatMap(([level, count]) => (count === 0 ? [] : [counted(count, level)]))
+    .join(', ');
+
+/** The first line has the form of a compiler's message, which terminals and editors turn into a link. */
+function headText(finding: Finding, file: string, io: Io): string {
+  const { location, severity, rule } = finding;
+  const place =
+    location === undefined ? file : `${location.file}:${location.line}:${location.column}`;
+  const level = severity === 'error' ? paint('red', severity, io.hasColour) : severity;
+  return `${place}: ${level} [${rule}]\n${wrapped(sentenceOf(finding), io.width, 2)}`;
 }
 
-/** In BPMN the file says which task undoes which; elsewhere it is a guess, which the reader can correct. */
-function undoingWords(pairs: readonly string[], isStated: boolean, width: number): string {
-  if (isStated) return pairs.length === 0 ? '' : wrapped(`${pairs.join('; ')}.`, width);
-  return wrapped(
-    pairs.length === 0
-      ? 'No task was recognised that undoes another, so nothing is known about steps that stay done. Name such tasks with --undo TASK=UNDO.'
-      : `Assumed: ${pairs.join('; ')}. Change it with --undo TASK=UNDO.`,
-    width,
-  );
+function findingText(finding: Finding, file: string, io: Io): string {
+  const { story, fix, reproduction } = finding;
+  const steps = story
+    .slice(-maxSteps)
+    .map((step, index, { length }) =>
+      wrapped(`${story.length - length + index + 1}. ${asSentence(step)}`, io.width, 4, 3),
+    );
+  return [
+    headText(finding, file, io),
+    story.length > maxSteps ? '    ...\n' : '',
+    ...steps,
+    wrapped(`Fix: ${fix}.`, io.width, 2),
+    reproduction === undefined ? '' : wrapped('--json has mocks that reproduce it.', io.width, 2),
+    '\n',
+  ].join('');
 }
 
-function findingText({ what, story }: Finding, { width, hasColour }: Io): string {
-  const sentence = `${what.charAt(0).toUpperCase()}${what.slice(1)}.`;
-  const steps = story.map((step, index) =>
-    wrapped(`${index + 1}. ${asSentence(step)}`, width, 4, 3),
-  );
-  return `${wrapped(`- ${paint('red', sentence, hasColour)}`, width, 0, 2)}${steps.join('')}\n`;
-}
-
-export interface FolderDetails {
-  readonly command: string;
-  readonly page: string | undefined;
-}
-
-/** Many workflows: what they have in common, and a row for each with findings. */
-export function folderText(
-  reports: readonly WorkflowReport[],
-  refused: readonly string[],
-  { command, page }: FolderDetails,
-  io: Io,
-): string {
+/** Several workflows: the findings that fail the command, and a row for each workflow with findings. */
+export function folderText(results: WorkflowResults, details: FindingsDetails, io: Io): string {
+  const { reports } = results;
   const { width, hasColour, calledAs } = io;
   const withFindings = reports.filter(({ findings }) => findings.length > 0);
   const shown = kinds.filter(({ kind }) => reports.some((one) => countOf(one, kind) > 0));
@@ -121,24 +120,49 @@ export function folderText(
     nameOf(one),
     ...shown.map(({ kind }) => String(countOf(one, kind) || '')),
   ]);
+  const failing = reports.flatMap(({ file, findings }) =>
+    findings.filter((one) => fails(one, details.failOn)).map((one) => headText(one, file, io)),
+  );
   const [worst] = withFindings;
   const others = reports.length - withFindings.length;
   const unfinished = unfinishedWords(reports);
   const nothing = unfinished === undefined ? 'Nothing found' : 'Nothing found so far';
+  const all = reports.flatMap(({ findings }) => findings);
   return [
-    `${paint('dim', command, hasColour)}\n\n`,
+    `${paint('dim', details.command, hasColour)}\n\n`,
+    failing.length === 0 ? '' : `${failing.join('')}\n`,
     ...summaryOf(reports).map((one) => wrapped(`${one}.`, width)),
-    worst === undefined
-      ? wrapped(`${nothing} in ${counted(reports.length, 'workflow')}.`, width)
-      : `\n${table(['workflow', ...shown.map(({ kind }) => kind)], rows, io)}\n`,
+    worst !== undefined
+      ? `\n${table(['workflow', ...shown.map(({ kind }) => kind)], rows, io)}\n${severityCounts(all)}.\n`
+      : wrapped(
+          reports.length === 0
+            ? 'No workflow was analysed.'
+            : `${nothing} in ${counted(reports.length, 'workflow')}.`,
+          width,
+        ),
     worst !== undefined && others > 0 ? wrapped(`${nothing} in the other ${others}.`, width) : '',
     unfinished === undefined ? '' : wrapped(`${unfinished}.`, width),
-    ...refused.map((one) => wrapped(`Not read: ${one}`, width, 0, 2)),
-    page === undefined ? '' : wrapped(`The page: ${page}`, width),
-    worst === undefined
+    closingText(results, details, io),
+    reports[0] === undefined
       ? ''
-      : `The stories of one:\n  ${calledAs} ${shellCommand(['workflow', worst.file])}\n`,
+      : `Counterexamples, fixes and what was checked, for one file:\n  ${calledAs} ${shellCommand(['workflow', reports[0].file])}\n`,
   ].join('');
+}
+
+function closingText(
+  { reports, refused, skipped }: WorkflowResults,
+  { remarks }: FindingsDetails,
+  { width }: Io,
+): string {
+  const suppressed = reports.flatMap((one) => one.suppressed).length;
+  return [
+    ...refused.map((one) => `Not read: ${one}`),
+    ...skipped.map(({ file, reason }) => `Skipped: ${file}: ${reason}`),
+    ...(suppressed === 0 ? [] : [`The config file suppresses ${counted(suppressed, 'finding')}.`]),
+    ...remarks,
+  ]
+    .map((one) => wrapped(one, width, 0, 2))
+    .join('');
 }
 
 function longestWords({ seconds, unlimited }: ReturnType<typeof longestTime>): string {
@@ -169,7 +193,7 @@ export function executionText(
     SUCCEEDED: `It succeeds after ${durationMs / 1000} s with ${JSON.stringify(output)}`,
     FAILED: `It fails after ${durationMs / 1000} s: ${error ?? 'no error name'}${cause === undefined ? '' : `, ${cause}`}`,
     TIMED_OUT: `Its time limit ends it after ${durationMs / 1000} s`,
-    WAITING: 'It waits forever for an answer that does not come',
+    WAITING: 'It waits forever for a response that does not come',
   }[status];
   return [
     `${paint('dim', command, io.hasColour)}\n\n`,

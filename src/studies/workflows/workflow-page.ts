@@ -1,4 +1,5 @@
-/** The page about several workflows: a table, and each finding with its shortest story. */
+/** The page about several workflows: a table, and each finding with its counterexample. */
+import { sentenceOf } from '../../findings/finding.ts';
 import { element, escaped } from '../../reports/page/markup.ts';
 import {
   code,
@@ -10,25 +11,29 @@ import {
   table,
 } from '../../reports/page/page.ts';
 import type { Finding } from '../../workflows/index.ts';
+import type { WorkflowReport } from './workflow-reports.ts';
 import {
   countOf,
   kinds,
   shortNames,
   summaryOf,
   unfinishedWords,
-  type WorkflowReport,
-} from './workflow-reports.ts';
+  type WorkflowResults,
+} from './workflow-summary.ts';
 
-export interface WorkflowPageData {
-  readonly reports: readonly WorkflowReport[];
-  /** Files that are no valid workflows, with the reason. */
-  readonly refused: readonly string[];
+export interface WorkflowPageData extends WorkflowResults {
   /** Pictures by the file of the report. */
   readonly pictures: ReadonlyMap<string, string>;
   readonly command: string;
 }
 
-export function workflowPage({ reports, refused, pictures, command }: WorkflowPageData): string {
+export function workflowPage({
+  reports,
+  refused,
+  skipped,
+  pictures,
+  command,
+}: WorkflowPageData): string {
   const count = `${reports.length} workflow${reports.length === 1 ? '' : 's'}`;
   const title = `${count}, and what can go wrong in ${reports.length === 1 ? 'it' : 'them'}`;
   const shown = kinds.filter(({ kind }) => reports.some((one) => countOf(one, kind) > 0));
@@ -42,8 +47,8 @@ export function workflowPage({ reports, refused, pictures, command }: WorkflowPa
       `<h1>${escaped(title)}</h1>`,
       paragraph(
         unfinished === undefined
-          ? 'Every way was looked at on which tasks succeed, fail, time out or are never answered.'
-          : 'What can happen when tasks succeed, fail, time out or are never answered?',
+          ? 'Checked with tasks that succeed, fail, time out or never respond.'
+          : 'What can happen when tasks succeed, fail, time out or never respond?',
         'lead',
       ),
       unfinished === undefined ? '' : paragraph(`${escaped(unfinished)}.`, 'note'),
@@ -74,6 +79,9 @@ export function workflowPage({ reports, refused, pictures, command }: WorkflowPa
       refused.length === 0
         ? ''
         : `<h2>Not read</h2><ul>${refused.map((one) => `<li>${escaped(one)}</li>`).join('')}</ul>`,
+      skipped.length === 0
+        ? ''
+        : `<h2>Skipped</h2><ul>${skipped.map(({ file, reason }) => `<li>${escaped(`${file}: ${reason}`)}</li>`).join('')}</ul>`,
       `<footer><p>Written by ${code(command)}.</p></footer>`,
     ].join('\n'),
   );
@@ -86,23 +94,36 @@ function part(
   picture: string | undefined,
 ): string {
   const pairs = Object.entries(report.undoing).map(([task, undo]) => `${undo} undoes ${task}`);
-  const ordered = kinds.flatMap(({ kind }) => report.findings.filter((one) => one.kind === kind));
+  const note = (head: string, items: readonly string[]): string =>
+    items.length === 0 ? '' : paragraph(escaped(`${head}: ${items.join('; ')}.`), 'note');
   return [
     `<h2 id="${anchor}">${escaped(name)}</h2>`,
-    ...ordered.map(findingPart),
-    pairs.length === 0 ? '' : paragraph(escaped(`Assumed: ${pairs.join('; ')}.`), 'note'),
-    report.isComplete ? '' : paragraph('The budget ended; there can be more findings.', 'note'),
+    ...report.findings.map(findingPart),
+    note('Assumed', pairs),
+    note('Not checked', report.notChecked),
+    note(
+      'Suppressed',
+      report.suppressed.map(({ what, suppression }) => `${what} (${suppression.reason})`),
+    ),
+    report.isComplete
+      ? ''
+      : paragraph('The analysis is incomplete; there can be more findings.', 'note'),
     picture === undefined
       ? ''
       : details(
-          'The workflow as a statechart',
-          figure(scrolling(picture, 'Statechart'), 'Marked: the way of the first story.'),
+          'The workflow as a diagram',
+          figure(scrolling(picture, 'Diagram'), 'Marked: the path of the first counterexample.'),
         ),
   ].join('');
 }
 
-function findingPart({ what, story }: Finding): string {
+function findingPart(finding: Finding): string {
+  const { story, severity, rule, fix, location } = finding;
   const steps = story.map((step) => `<li>${escaped(step)}</li>`).join('');
-  const sentence = `${what.charAt(0).toUpperCase()}${what.slice(1)}.`;
-  return `${paragraph(escaped(sentence))}${steps === '' ? '' : `<ol>${steps}</ol>`}`;
+  const line = location === undefined ? '' : `, line ${location.line}`;
+  return [
+    paragraph(`<strong>${severity}</strong> ${code(rule)}${line}: ${escaped(sentenceOf(finding))}`),
+    steps === '' ? '' : `<ol>${steps}</ol>`,
+    paragraph(escaped(`Fix: ${fix}.`), 'note'),
+  ].join('');
 }

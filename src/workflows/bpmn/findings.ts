@@ -1,79 +1,94 @@
-/** What is wrong with a BPMN process: whether it can get stuck, has dead steps, or does a step twice at once. */
-import { check } from '../../checker/check.ts';
-import { type Finding, findingOf, type WorkflowAnswer } from '../rules/finding.ts';
-import { bpmnModel, type TokenState } from './model.ts';
-import type { BpmnProcess } from './read.ts';
+/** The defects of the processes in a BPMN file, each with a counterexample. */
+import { validateOptions } from '../../model/data/fields.ts';
+import type { Finding, WorkflowAnswer, WorkflowQuestion } from '../rules/finding.ts';
+import { collaborationsOf } from './channels.ts';
+import { maxConditions } from './conditions.ts';
+import { type BpmnNode, type BpmnProcess, isScope } from './graph.ts';
+import { capacity } from './move.ts';
+import { netOf } from './net.ts';
+import { listed } from './reports.ts';
+import { search } from './search.ts';
 
-interface Path {
-  readonly steps: readonly { readonly label: string; readonly state: TokenState }[];
-}
-
-export function bpmnFindings(process: BpmnProcess, maxStates = 200_000): WorkflowAnswer {
-  const { nodes } = process;
-  const result = check(bpmnModel(process), {
-    maxStates,
-    counterexamples: 20,
-    stopAtViolation: false,
+/**
+ * Checks every execution, whatever the data are. The second argument is the options, or `maxStates` alone. The file
+ * itself states its compensations, so those of the options are not used.
+ *
+ *     bpmnFindings(await readBpmn(text, 'order.bpmn')).findings
+ */
+export function bpmnFindings(
+  { processes, nodes }: BpmnProcess,
+  options: number | WorkflowQuestion = {},
+): WorkflowAnswer {
+  const given = typeof options === 'number' ? { maxStates: options } : options;
+  validateOptions('bpmnFindings', given, {
+    undoing: true,
+    maxStates: true,
+    compensations: true,
+    idempotent: true,
+    onProgress: true,
+    signal: true,
   });
+  const { maxStates = 200_000, onProgress, signal } = given;
+  const all = [...nodes.values()];
   const findings: Finding[] = [];
-  const seen = new Set<string>();
-  for (const property of result.properties) {
-    const [, name] = /^reached (.*)$/.exec(property.name) ?? [];
-    if (name !== undefined) {
-      if (property.verdict === 'violated' || (property.verdict === 'unknown' && result.complete))
-        findings.push(
-          findingOf('unreachable', {
-            states: [name],
-            what: `${name} is never reached`,
-            story: [],
-          }),
-        );
-      continue;
-    }
-    const paths = (property.counterexamples ??
-      (property.counterexample === undefined ? [] : [property.counterexample])) as readonly Path[];
-    for (const path of paths) {
-      const finding = findingOfPath(property.name, path, process);
-      const key = `${finding.kind} ${finding.states.join()}`;
-      if (!seen.has(key)) findings.push(finding);
-      seen.add(key);
-    }
+  const partial: BpmnNode[] = [];
+  let [distinct, isComplete, isBounded] = [0, true, false];
+  for (const group of collaborationsOf(processes, all)) {
+    const net = netOf(group);
+    const result = search(net, {
+      maxStates: signal?.aborted === true ? 0 : maxStates - distinct,
+      goesOn(states, soFar) {
+        onProgress?.({ states: distinct + states, findings: [...findings, ...soFar] });
+        return signal?.aborted !== true;
+      },
+    });
+    findings.push(...result.findings);
+    partial.push(...net.nodes.filter((node) => net.branching(node).isPartial));
+    distinct += result.distinct;
+    isComplete &&= result.isComplete;
+    isBounded ||= result.isBounded;
   }
-  const undoing = [...nodes.values()].flatMap(({ name, undoneBy }) =>
-    undoneBy === undefined ? [] : [[name, nodes.get(undoneBy)?.name ?? undoneBy] as const],
+  const undoing = new Map(
+    all.flatMap(({ name, compensation }) =>
+      compensation ? [[name, compensation.name] as const] : [],
+    ),
   );
+  const omitted = (what: string, where: readonly BpmnNode[]): readonly string[] =>
+    where.length === 0 ? [] : [`${what} ${listed(where)}`];
   return {
     findings,
-    undoing: new Map(undoing),
-    distinct: result.distinct,
-    isComplete: result.complete,
-    checked: ['deadlocks', 'waits without a timeout', 'unreachable elements'],
-    notChecked: [],
+    undoing,
+    distinct,
+    isComplete: isComplete && partial.length === 0,
+    checked: [
+      'deadlocks',
+      'branches that merge without a join',
+      'waits without a timeout',
+      'loops without an exit',
+      'uncaught errors',
+      ...(undoing.size > 0 ? ['missing compensation'] : []),
+      'unreachable elements',
+    ],
+    notChecked: [
+      'data (any condition can hold)',
+      'errors of tasks that no event catches',
+      ...omitted(
+        'the inside of',
+        all.filter(
+          ({ type, kind }) =>
+            kind === 'task' && /^(CallActivity|SubProcess|Transaction)$/.test(type),
+        ),
+      ),
+      ...omitted(
+        'more than one instance of',
+        [...processes, ...all].filter((one) => one.isRepeated && isScope(one)),
+      ),
+      ...omitted(
+        'repeated occurrences of',
+        all.filter(({ host, interrupts }) => host !== undefined && !interrupts),
+      ),
+      ...omitted(`every combination of the more than ${maxConditions} conditions of`, partial),
+      ...(isBounded ? [`more than ${capacity} tokens or messages on one flow`] : []),
+    ],
   };
-}
-
-function findingOfPath(property: string, { steps }: Path, { nodes }: BpmnProcess): Finding {
-  const story = steps.map(({ label }) => label);
-  const last = steps.at(-1)?.state;
-  const tokens = last?.tokens ?? [];
-  const named = (flows: readonly string[]): readonly string[] => [
-    ...new Set(
-      [...nodes.values()]
-        .filter(({ incoming }) => incoming.some((flow) => flows.includes(flow)))
-        .map(({ name }) => name),
-    ),
-  ];
-  if (property === 'it never waits forever') {
-    const [, name = ''] = /^(.*) gets no message$/.exec(story.at(-1) ?? '') ?? [];
-    const what = `${name} waits forever if its message does not come: nothing limits the time`;
-    return findingOf('unbounded-wait', { states: [name], what, story });
-  }
-  if (property === 'nothing is stuck') {
-    const states = named(tokens);
-    const what = `the process is stuck at ${states.join(', ')}, which waits for a branch that does not come`;
-    return findingOf('deadlock', { states, what, story });
-  }
-  const twice = named(tokens.filter((flow, index) => tokens.indexOf(flow) !== index));
-  const what = `${twice.join(', ')} happens twice: two branches come to it without being joined`;
-  return findingOf('duplicate-effect', { states: twice, what, story });
 }

@@ -1,11 +1,5 @@
-/** Elements by what stands in the diagram: most gateways have no name, and some names stand there twice. */
-interface Element {
-  readonly id: string;
-  readonly name: string;
-  readonly incoming: readonly string[];
-  readonly outgoing: readonly string[];
-  readonly borders: readonly { readonly outgoing: readonly string[] }[];
-}
+/** Names for elements without a name, as most gateways are, and for those that share one. */
+import { type BpmnNode, exitsOf } from './graph.ts';
 
 /** What an element without a name is called. There is often one start and one end, and several of the others. */
 const unnamed: readonly (readonly [RegExp, string])[] = [
@@ -16,21 +10,32 @@ const unnamed: readonly (readonly [RegExp, string])[] = [
   [/SubProcess|Transaction/, 'the subprocess'],
 ];
 
-export const nounOf = (type: string): string =>
-  unnamed.find(([pattern]) => pattern.test(type))?.[1] ?? 'the task';
+const nounOf = ({ type, trigger }: BpmnNode): string =>
+  trigger === 'compensate'
+    ? 'the compensation'
+    : (unnamed.find(([pattern]) => pattern.test(type))?.[1] ?? 'the task');
+
+/** Gives every node a name by which a reader finds it in the diagram. */
+export function nameNodes(nodes: readonly BpmnNode[]): void {
+  const inFlow = nodes.filter(({ host }) => host === undefined);
+  for (const node of inFlow) node.name ||= nounOf(node);
+  makeUnique(inFlow);
+  for (const node of nodes)
+    if (node.host !== undefined)
+      node.name ||= `the ${node.trigger === 'none' ? '' : `${node.trigger} `}event of ${node.host.name}`;
+}
 
 /**
  * `the gateway` becomes `the gateway after Check order`, and the next one `the second gateway after Check order`. So does
  * a name that several elements have.
  */
-export function withPlaces<T extends Element>(nodes: ReadonlyMap<string, T>): Map<string, T> {
-  const all = [...nodes.values()];
+function makeUnique(all: readonly BpmnNode[]): void {
   const near = neighboursIn(all);
   const times = new Map<string, number>();
   for (const { name } of all) times.set(name, (times.get(name) ?? 0) + 1);
-  const isKnown = ({ name }: Element): boolean =>
+  const isKnown = ({ name }: BpmnNode): boolean =>
     !/^the (gateway|event|subprocess|task)$/.test(name) && times.get(name) === 1;
-  const known = new Set<Element>(all.filter(isKnown));
+  const known = new Set<BpmnNode>(all.filter(isKnown));
   const names = new Map([...known].map(({ id, name }) => [id, name]));
   const taken = new Set(names.values());
   const numbers = new Map<string, number>();
@@ -40,7 +45,7 @@ export function withPlaces<T extends Element>(nodes: ReadonlyMap<string, T>): Ma
     // The fewer elements lie between, the nearer it is.
     .toSorted((one, other) => one.after.size - other.after.size);
   for (const { node, after } of others) {
-    const named = (found: ReadonlySet<Element>): readonly string[] =>
+    const named = (found: ReadonlySet<BpmnNode>): readonly string[] =>
       [...found].filter((one) => known.has(one)).map((one) => one.name);
     const places = [
       ...placeWords('after', named(after)),
@@ -53,7 +58,7 @@ export function withPlaces<T extends Element>(nodes: ReadonlyMap<string, T>): Ma
       break;
     }
   }
-  return new Map(all.map((node) => [node.id, { ...node, name: names.get(node.id) ?? node.name }]));
+  for (const node of all) node.name = names.get(node.id) ?? node.name;
 }
 
 function placeWords(side: string, names: readonly string[]): readonly string[] {
@@ -83,21 +88,17 @@ function* possibleNames(
   }
 }
 
-type Neighbours = ReadonlyMap<Element, readonly Element[]>;
+type Neighbours = ReadonlyMap<BpmnNode, readonly BpmnNode[]>;
 
 /** For each element those from which a flow, or one of an event on their border, leads to it; and those behind it. */
-function neighboursIn(all: readonly Element[]): Readonly<Record<'before' | 'behind', Neighbours>> {
-  const before = new Map<Element, Element[]>(all.map((one) => [one, []]));
-  const behind = new Map<Element, Element[]>(all.map((one) => [one, []]));
-  const targets = new Map<string, Element[]>();
-  for (const one of all)
-    for (const flow of one.incoming) targets.set(flow, [...(targets.get(flow) ?? []), one]);
+function neighboursIn(all: readonly BpmnNode[]): Readonly<Record<'before' | 'behind', Neighbours>> {
+  const before = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
+  const behind = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
   for (const from of all)
-    for (const flow of [...from.outgoing, ...from.borders.flatMap((border) => border.outgoing)])
-      for (const to of targets.get(flow) ?? []) {
-        before.get(to)?.push(from);
-        behind.get(from)?.push(to);
-      }
+    for (const { target } of exitsOf(from)) {
+      before.get(target)?.push(from);
+      behind.get(from)?.push(target);
+    }
   return { before, behind };
 }
 
@@ -106,10 +107,10 @@ const farthest = 100;
 
 /** The element, and those before or behind it, up to the next ones with a name of their own. */
 function around(
-  node: Element,
+  node: BpmnNode,
   neighbours: Neighbours,
-  known: ReadonlySet<Element>,
-): ReadonlySet<Element> {
+  known: ReadonlySet<BpmnNode>,
+): ReadonlySet<BpmnNode> {
   const seen = new Set([node]);
   for (const from of seen) {
     if (known.has(from)) continue;

@@ -1,212 +1,151 @@
-/** Reads a process in BPMN 2.0. */
-import { BpmnModdle } from 'bpmn-moddle';
+/** Reads a file in BPMN 2.0 into a graph. An element without semantics here is rejected by name. */
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
-import { nounOf, withPlaces } from './names.ts';
+import { connectChannels } from './channels.ts';
+import { diagramsOf } from './diagram.ts';
+import { type BpmnNode, type BpmnProcess, type Flow, isScope } from './graph.ts';
+import { nameNodes } from './names.ts';
+import { definitionOf, isFlowNode, nodeOf } from './nodes.ts';
+import { type BpmnXml, type Element, labelOf, parseBpmn, typeOf } from './xml.ts';
 
-export type NodeKind =
-  | 'start'
-  | 'end'
-  | 'terminate'
-  | 'error end'
-  | 'task'
-  /** Waits for a message or a signal from outside. */
-  | 'message'
-  | 'pass'
-  | 'compensate'
-  | 'exclusive'
-  | 'parallel'
-  | 'inclusive'
-  | 'subprocess';
-
-export interface BpmnNode {
-  readonly id: string;
-  /** Unique: as in the diagram, or where the element stands in it. */
-  readonly name: string;
-  readonly kind: NodeKind;
-  /** Flows into it and out of it, by their ids. */
-  readonly incoming: readonly string[];
-  readonly outgoing: readonly string[];
-  /** The subprocess around it. */
-  readonly within: string | undefined;
-  /** Events on its border: where an error or a time-out leads. */
-  readonly borders: readonly {
-    readonly kind: 'error' | 'time' | 'message';
-    readonly interrupts: boolean;
-    readonly outgoing: readonly string[];
-  }[];
-  /** The task that undoes it. */
-  readonly undoneBy: string | undefined;
-}
-
-export interface BpmnProcess {
-  readonly nodes: ReadonlyMap<string, BpmnNode>;
-  /** Event subprocesses that take errors: the flows at which each begins, by the subprocess around it. */
-  readonly errorStarts: ReadonlyMap<string | undefined, readonly string[]>;
-}
-
-/** An element as the parser gives it, with the fields that are used here. */
-interface Element {
-  readonly $type: string;
-  readonly id: string;
-  readonly name?: string;
-  readonly flowElements?: readonly Element[];
-  readonly artifacts?: readonly Element[];
-  readonly rootElements?: readonly Element[];
-  readonly incoming?: readonly Element[];
-  readonly outgoing?: readonly Element[];
-  readonly eventDefinitions?: readonly Element[];
-  readonly attachedToRef?: Element;
-  readonly cancelActivity?: boolean;
-  readonly triggeredByEvent?: boolean;
-  readonly isForCompensation?: boolean;
-  readonly sourceRef?: Element;
-  readonly targetRef?: Element;
-}
-
-const tasks =
-  /^bpmn:(Task|ServiceTask|UserTask|ManualTask|ScriptTask|SendTask|BusinessRuleTask|CallActivity)$/;
-
-/** Whether the text is BPMN 2.0, or shall be by the name of its file. */
+/** Whether the text is BPMN 2.0, or should be by the name of its file. */
 export const isBpmn = (text: string, file = ''): boolean =>
-  /\.bpmn(#|$)/i.test(file) ||
-  (/^\s*<(\?xml|[\w:]*definitions)/.test(text) && /BPMN\/20100524/.test(text));
+  /\.bpmn(2|20\.xml|\.xml)?(#|$)/i.test(file) ||
+  (/^\s*</.test(text) && /<([\w.-]+:)?definitions\s[^>]*BPMN\/20100524/.test(text));
 
-/** The ids of the processes that have elements. */
-export async function bpmnProcesses(text: string, file: string): Promise<readonly string[]> {
-  return (await processesIn(text, file)).map(({ id }) => id);
-}
-
-async function processesIn(text: string, file: string): Promise<readonly Element[]> {
-  if (text.trim() === '')
-    throw new UserMistake(`${file} is empty; a BPMN file begins with <definitions>`);
-  let root: Element;
-  try {
-    root = (await new BpmnModdle().fromXML(text)).rootElement as Element;
-  } catch (error) {
-    throw new UserMistake(`${file} is not BPMN: ${(error as Error).message.split('\n')[0]}`);
-  }
-  const found = (root.rootElements ?? []).filter(
-    ({ $type, flowElements }) => $type === 'bpmn:Process' && (flowElements?.length ?? 0) > 0,
-  );
-  if (found.length === 0) throw new UserMistake(`${file} has no process with elements`);
-  return found;
-}
+const maxDepth = 50;
 
 /**
- * The process of the file; `trip.bpmn#booking` is the one with the id booking. Throws a {@link UserMistake} that names
- * the element.
+ * All processes of the file, with the message flows between them. `trip.bpmn#booking` is the process with the id
+ * `booking` alone. Throws a {@link UserMistake} that names the element and its line.
  */
 export async function readBpmn(text: string, file: string): Promise<BpmnProcess> {
-  const [, path = file, wanted] = /^(.*)#([^#/\\]*)$/.exec(file) ?? [];
-  const found = await processesIn(text, path);
-  const ids = found.map(({ id }) => id);
-  const process = wanted === undefined ? found[0] : found.find(({ id }) => id === wanted);
-  if (process === undefined)
+  const [, path = file, wanted] = /^(.*\.\w+)#([^#/\\]*)$/.exec(file) ?? [];
+  const xml = await parseBpmn(text, path);
+  const roots = xml.root.rootElements ?? [];
+  const choreography = roots.find((one) => typeOf(one) === 'Choreography');
+  if (choreography !== undefined)
+    xml.reject(choreography, 'is a Choreography, which is not supported');
+  const all = roots.filter(
+    (one) => typeOf(one) === 'Process' && one.flowElements?.some(isFlowNode),
+  );
+  if (all.length === 0) throw new UserMistake(`${path} has no process with elements`);
+  const chosen = all.filter(({ id }) => wanted === undefined || id === wanted);
+  if (chosen.length === 0) {
+    const ids = all.map(({ id }) => id);
     throw new UserMistake(`${path} has no process "${wanted}"${suggestion(wanted ?? '', ids)}`);
-  if (wanted === undefined && found.length > 1)
-    throw new UserMistake(
-      `${file} has several processes; name one of them: ${ids.map((id) => `${path}#${id}`).join(', ')}`,
-    );
-  const nodes = new Map<string, BpmnNode>();
-  const errorStarts = new Map<string | undefined, readonly string[]>();
-  const visit = (scope: Element, within: string | undefined): void => {
-    const elements = scope.flowElements ?? [];
-    for (const element of elements) {
-      if (/SequenceFlow|DataObject|DataStore|BoundaryEvent/.test(element.$type)) continue;
-      if (element.triggeredByEvent === true) {
-        const start = element.flowElements?.find(({ $type }) => $type === 'bpmn:StartEvent');
-        if (start !== undefined && eventOf(start) === 'Error')
-          errorStarts.set(within, flowsOf(start, 'outgoing', element.flowElements));
-        visit(element, element.id);
-        continue;
-      }
-      nodes.set(element.id, nodeOf(element, scope, within, file));
-      if (element.$type === 'bpmn:SubProcess' || element.$type === 'bpmn:Transaction')
-        visit(element, element.id);
+  }
+  const nodes = new Map<Element, BpmnNode>();
+  const artifacts = roots.flatMap((one) => one.artifacts ?? []);
+  const readScope = (element: Element, scope: BpmnNode, depth: number): void => {
+    if (depth > maxDepth) xml.reject(element, `is nested more than ${maxDepth} levels deep`);
+    const elements = element.flowElements ?? [];
+    for (const child of elements.filter(isFlowNode)) {
+      const node = nodeOf(child, scope, xml);
+      nodes.set(child, node);
+      scope.children.push(node);
+      artifacts.push(...(child.artifacts ?? []));
+      if (isScope(node)) readScope(child, node, depth + 1);
     }
   };
-  visit(process, undefined);
-  return { nodes: withPlaces(nodes), errorStarts };
-}
-
-/** The flows into or out of an element, which many tools write with the flows only, and not with the element. */
-function flowsOf(
-  element: Element,
-  side: 'incoming' | 'outgoing',
-  around: readonly Element[] = [],
-): readonly string[] {
-  const end = side === 'incoming' ? 'targetRef' : 'sourceRef';
-  const own = around.filter((one) => /SequenceFlow/.test(one.$type) && one[end]?.id === element.id);
-  return [...new Set([...(element[side] ?? []), ...own].map(({ id }) => id))];
-}
-
-function eventOf({ eventDefinitions = [] }: Element): string {
-  return (eventDefinitions[0]?.$type ?? '').replace(/^bpmn:|EventDefinition$/g, '');
-}
-
-function nodeOf(
-  element: Element,
-  scope: Element,
-  within: string | undefined,
-  file: string,
-): BpmnNode {
-  const { id, name } = element;
-  const borders = (scope.flowElements ?? []).filter(
-    ({ attachedToRef }) => attachedToRef?.id === id,
+  const pools = roots.flatMap((one) => one.participants ?? []);
+  const processes = chosen.map((element) => {
+    const process = nodeOf(element, undefined, xml);
+    const pool = pools.find(({ processRef }) => processRef === element);
+    process.name = labelOf(pool ?? element) || labelOf(element) || 'the process';
+    process.isRepeated = pool?.participantMultiplicity !== undefined;
+    readScope(element, process, 0);
+    return process;
+  });
+  for (const scope of [...chosen, ...nodes.keys()])
+    for (const flow of scope.flowElements ?? [])
+      if (typeOf(flow) === 'SequenceFlow') connectFlow(flow, nodes, xml);
+  connectLinks(nodes);
+  for (const [element, node] of nodes) connectEvent(element, node, nodes, xml);
+  connectCompensations(artifacts, nodes);
+  connectChannels(
+    roots.flatMap((one) => one.messageFlows ?? []),
+    nodes,
   );
-  const compensation = borders.find((one) => eventOf(one) === 'Compensate');
-  const links = [...(scope.artifacts ?? []), ...(scope.flowElements ?? [])];
-  const undo = links.find(
-    ({ $type, sourceRef }) => $type === 'bpmn:Association' && sourceRef?.id === compensation?.id,
-  );
+  nameNodes([...nodes.values()]);
   return {
-    id,
-    name:
-      name?.replace(/\s+/g, ' ').trim() ||
-      (eventOf(element) === 'Compensate' ? 'the compensation' : nounOf(element.$type)),
-    kind: kindOf(element, file),
-    incoming: flowsOf(element, 'incoming', scope.flowElements),
-    outgoing: flowsOf(element, 'outgoing', scope.flowElements),
-    within,
-    borders: borders.flatMap((one) => {
-      const event = eventOf(one);
-      if (event === 'Compensate') return [];
-      const kind = event === 'Timer' ? 'time' : event === 'Error' ? 'error' : 'message';
-      const outgoing = flowsOf(one, 'outgoing', scope.flowElements);
-      return [{ kind, interrupts: one.cancelActivity !== false, outgoing }];
-    }),
-    undoneBy: compensation === undefined ? undefined : undo?.targetRef?.id,
+    processes,
+    nodes: new Map([...nodes.values()].map((node) => [node.id, node])),
+    diagrams: diagramsOf(xml.root),
   };
 }
 
-function kindOf(element: Element, file: string): NodeKind {
-  const { $type: type, name, id } = element;
-  const event = eventOf(element);
-  if (tasks.test(type)) return 'task';
-  switch (type) {
-    case 'bpmn:StartEvent':
-      return 'start';
-    case 'bpmn:EndEvent':
-      return event === 'Terminate' ? 'terminate' : event === 'Error' ? 'error end' : 'end';
-    case 'bpmn:ReceiveTask':
-      return 'message';
-    case 'bpmn:IntermediateCatchEvent':
-      return event === 'Timer' || event === 'Link' ? 'pass' : 'message';
-    case 'bpmn:IntermediateThrowEvent':
-      return event === 'Compensate' ? 'compensate' : 'pass';
-    case 'bpmn:ExclusiveGateway':
-    case 'bpmn:EventBasedGateway':
-      return 'exclusive';
-    case 'bpmn:ParallelGateway':
-      return 'parallel';
-    case 'bpmn:InclusiveGateway':
-      return 'inclusive';
-    case 'bpmn:SubProcess':
-    case 'bpmn:Transaction':
-      return 'subprocess';
-    default:
-      throw new UserMistake(
-        `${file}: ${name ?? id} is a ${type.replace('bpmn:', '')}, which is not supported here`,
-      );
+type Nodes = ReadonlyMap<Element | undefined, BpmnNode>;
+
+function connect(flow: Flow): void {
+  flow.source.outgoing.push(flow);
+  flow.target.incoming.push(flow);
+}
+
+function connectFlow(element: Element, nodes: Nodes, { reject }: BpmnXml): void {
+  const { id, sourceRef, targetRef, conditionExpression } = element;
+  const source =
+    nodes.get(sourceRef) ?? reject(element, 'is a sequence flow without a source; connect it');
+  const target =
+    nodes.get(targetRef) ?? reject(element, 'is a sequence flow without a target; connect it');
+  if (source.parent !== target.parent)
+    reject(element, 'is a sequence flow that leaves its pool or subprocess, which BPMN forbids');
+  if (target.kind === 'boundary' || target.isEventSubprocess)
+    reject(element, 'is a sequence flow into a boundary event or an event subprocess; remove it');
+  if (source.kind === 'end') reject(element, 'is a sequence flow out of an end event; remove it');
+  if (source.kind === 'event gateway' && target.kind !== 'catch')
+    reject(
+      targetRef as Element,
+      'follows an event-based gateway, so it must be a catch event or a receive task',
+    );
+  const condition = conditionExpression && (conditionExpression.body ?? '').trim();
+  connect({ id, source, target, condition, isDefault: sourceRef?.default === element });
+}
+
+/** A link is a sequence flow that is not drawn. */
+function connectLinks(nodes: Nodes): void {
+  const links = [...nodes].filter(([, { trigger }]) => trigger === 'link');
+  for (const [element, source] of links) {
+    if (source.kind !== 'throw') continue;
+    const named = definitionOf(element as Element)?.target;
+    const candidates = links.filter(
+      ([, one]) => one.kind === 'catch' && one.parent === source.parent,
+    );
+    const [, target] =
+      candidates.find(
+        ([other]) => named !== undefined && definitionOf(other as Element) === named,
+      ) ??
+      candidates.find(([, one]) => one.code === source.code) ??
+      [];
+    if (target !== undefined)
+      connect({ id: `${source.id} link`, source, target, condition: undefined, isDefault: false });
+  }
+}
+
+function connectEvent(element: Element, node: BpmnNode, nodes: Nodes, { reject }: BpmnXml): void {
+  const compensated = nodes.get(definitionOf(element)?.activityRef);
+  if (compensated !== undefined) node.compensates = compensated;
+  const host =
+    node.kind === 'boundary'
+      ? (nodes.get(element.attachedToRef) ??
+        reject(element, 'is a boundary event that is attached to no activity'))
+      : node.kind === 'start' && node.parent?.isEventSubprocess === true
+        ? node.parent.parent
+        : undefined;
+  if (host === undefined) return;
+  if (node.kind === 'boundary' && host.parent !== node.parent)
+    reject(element, 'is a boundary event in another pool or subprocess than its activity');
+  node.host = host;
+  if (node.trigger !== 'compensate') host.handlers.push(node);
+  else if (node.kind === 'start') host.compensation = node.parent as BpmnNode;
+}
+
+function connectCompensations(artifacts: readonly Element[], nodes: Nodes): void {
+  for (const { sourceRef, targetRef } of artifacts) {
+    const ends = [nodes.get(sourceRef), nodes.get(targetRef)];
+    const event = ends.find((one) => one?.kind === 'boundary' && one.trigger === 'compensate');
+    const handler = ends.find((one) => one?.kind === 'task' || one?.kind === 'subprocess');
+    if (event?.host === undefined || handler === undefined) continue;
+    event.host.compensation = handler;
+    handler.isForCompensation = true;
   }
 }

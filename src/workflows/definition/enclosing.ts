@@ -4,6 +4,7 @@
  */
 import { type Document, isScalar, type Node, visit } from 'yaml';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
+import { terraformDefinitions } from '../sources/terraform.ts';
 
 export interface Enclosed {
   readonly name: string;
@@ -33,7 +34,7 @@ export function enclosedDefinitions(value: JsonObject): readonly Enclosed[] | un
       const place = typeof elsewhere === 'string' ? elsewhere : JSON.stringify(elsewhere);
       return [{ name, elsewhere: place }];
     });
-  if (!isObject(stepFunctions)) return undefined;
+  if (!isObject(stepFunctions)) return terraformDefinitions(value);
   const machines = stepFunctions.stateMachines;
   return Object.entries(isObject(machines) ? machines : {}).flatMap(([name, one]) =>
     isObject(one) && one.definition !== undefined

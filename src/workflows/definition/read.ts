@@ -5,6 +5,7 @@ import { inWords } from '../../model/data/fields.ts';
 import { choiceOperators } from '../data/choices.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import { isOpenWorkflow, openDefinition } from '../open/read.ts';
+import { withoutTerraformSyntax } from '../sources/terraform.ts';
 import { type Enclosed, enclosedDefinitions, spellOutFunctions } from './enclosing.ts';
 import { checkExpressions } from './expressions.ts';
 import { machineFields, numberFields, stateFields } from './fields.ts';
@@ -68,7 +69,7 @@ interface Definitions {
 }
 
 function definitionsIn(text: string, file: string): Definitions {
-  const value = parsed(text.replace(/^\uFEFF/, ''), file);
+  const value = parsed(withoutTerraformSyntax(text.replace(/^\uFEFF/, ''), file), file);
   if (!isObject(value))
     throw new UserMistake(
       `${file}: it is not a state machine, which is an object with StartAt and States`,

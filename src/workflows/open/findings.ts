@@ -1,21 +1,33 @@
-/** What only the Open Workflow format can have wrong: tasks that run on by their order, and events that never come. */
+/** Defects that only the Open Workflow format has: fall-through between the cases of a switch, and unknown event types. */
 import { suggestion } from '../../model/data/errors.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import { type Finding, findingOf } from '../rules/finding.ts';
 import type { Tasks } from './tasks.ts';
 
-export function openFindings(document: JsonObject, tasks: Tasks): readonly Finding[] {
-  const events = eventTypes(document.schedule ?? null);
+/** The findings of one list of tasks. `ids` has for each task its name in the whole workflow. */
+export function listFindings(
+  document: JsonObject,
+  tasks: Tasks,
+  ids: ReadonlyMap<string, string>,
+): readonly Finding[] {
+  const idOf = (name: string): string => ids.get(name) ?? name;
   return tasks.flatMap(([name, task]) => {
-    const cases = Array.isArray(task.switch)
-      ? task.switch.flatMap((one) => Object.values(one as JsonObject))
-      : [];
+    if (!Array.isArray(task.switch)) return [];
+    const cases = task.switch.filter(isObject).flatMap(Object.values).filter(isObject);
     return [
-      ...neverComing(cases as readonly JsonObject[], events),
-      ...runningOn(name, cases as readonly JsonObject[], tasks),
+      ...unknownEvents(cases, eventTypes(document.schedule ?? null), idOf),
+      ...fallThroughs(name, cases, tasks, idOf),
     ];
   });
 }
+
+export const unlimitedRetry = (name: string): Finding =>
+  findingOf('unbounded-loop', {
+    states: [name],
+    what: `${name} is retried without a limit, so an error that persists keeps the workflow running forever`,
+    fix: 'set limit.attempt.count or limit.duration in the retry policy',
+    severity: 'warning',
+  });
 
 /** The types of the events that start the workflow. */
 function eventTypes(value: Json): readonly string[] {
@@ -25,41 +37,57 @@ function eventTypes(value: Json): readonly string[] {
   return [...own, ...Object.values(value).flatMap(eventTypes)];
 }
 
-function neverComing(cases: readonly JsonObject[], events: readonly string[]): readonly Finding[] {
+function unknownEvents(
+  cases: readonly JsonObject[],
+  events: readonly string[],
+  idOf: (name: string) => string,
+): readonly Finding[] {
   if (events.length === 0) return [];
   return cases.flatMap(({ when, then }): readonly Finding[] => {
     const [, type] = /\.event\.type\s*==\s*["']([^"']+)["']/.exec(String(when)) ?? [];
     if (type === undefined || events.includes(type)) return [];
     const [, nearest] = /"(.*)"/.exec(suggestion(type, events)) ?? [];
     const instead = nearest === undefined ? '' : `, but one of the type ${nearest} does`;
-    const what = `${String(then)} is never reached: no event of the type ${type} starts the workflow${instead}`;
-    return [findingOf('unreachable', { states: [String(then)], what, story: [] })];
+    const target = idOf(String(then));
+    const what = `${target} is never reached: no event of the type ${type} starts the workflow${instead}`;
+    return [
+      findingOf('unreachable', {
+        states: [target],
+        what,
+        fix: 'use the same event type in the schedule and in the switch',
+      }),
+    ];
   });
 }
 
-/** One way out of a switch that goes on into another, since nothing ends it. */
-function runningOn(name: string, cases: readonly JsonObject[], tasks: Tasks): readonly Finding[] {
-  const targets = cases.map(({ then }) => String(then));
+/** A case of a switch whose tasks continue into those of another case, since no `then` ends them. */
+function fallThroughs(
+  name: string,
+  cases: readonly JsonObject[],
+  tasks: Tasks,
+  idOf: (name: string) => string,
+): readonly Finding[] {
+  const targets = [...new Set(cases.map(({ then }) => String(then)))];
   return targets.flatMap((from): readonly Finding[] => {
     const start = tasks.findIndex(([one]) => one === from);
     if (start < 0) return [];
-    const story = [`${name} chooses ${from}`];
+    const story = [`${idOf(name)} chooses ${idOf(from)}`];
     for (const [index, [step, task]] of tasks.slice(start).entries()) {
       if (index > 0 && targets.includes(step)) {
-        const before = tasks[start + index - 1]?.[0] as string;
-        const what = `${before} runs on into ${step}, which is another way out of ${name}; if that is not meant, write "then: end" in ${before}`;
+        const [before, next] = [idOf(tasks[start + index - 1]?.[0] as string), idOf(step)];
         return [
           findingOf('switch-fallthrough', {
-            states: [before, step],
-            what,
-            story: [...story, `${step} begins`],
-            path: [from, before, step],
+            states: [before, next],
+            what: `${before} runs on into ${next}, which is another case of ${idOf(name)}`,
+            fix: `write "then: exit" or "then: end" in ${before}; if it is intended, write "then: ${step}"`,
+            story: [...story, `${next} begins`],
+            path: [idOf(from), before, next],
           }),
         ];
       }
       if (task.then !== undefined || task.switch !== undefined || task.raise !== undefined)
         return [];
-      story.push(`${step} is done`);
+      story.push(`${idOf(step)} is done`);
     }
     return [];
   });

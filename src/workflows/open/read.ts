@@ -6,9 +6,11 @@
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import type { MachineDefinition, StateDefinition } from '../definition/types.ts';
+import type { Finding } from '../rules/finding.ts';
 import { durationOf } from './durations.ts';
 import { errorNames, raisedIn, raisedName } from './errors.ts';
-import { openFindings } from './findings.ts';
+import { listFindings, unlimitedRetry } from './findings.ts';
+import { hasLimit, policyOf, retryOf } from './retries.ts';
 import { type Tasks, tasksOf } from './tasks.ts';
 
 /** The next state; null at the end of the workflow or of a branch. */
@@ -45,13 +47,14 @@ export const isOpenWorkflow = (value: Json): value is JsonObject =>
 
 /** Throws a {@link UserMistake} that names the place in the file. */
 export function openDefinition(document: JsonObject, file: string): MachineDefinition {
-  const refuse = (place: string, why: string): never => {
+  const reject = (place: string, why: string): never => {
     throw new UserMistake(`${file}, ${place}: ${why}`);
   };
   const version = String((document.document as JsonObject).dsl);
-  if (!/^1\./.test(version)) refuse('document.dsl', `it is ${version}; version 1 is supported`);
+  if (!/^1\./.test(version)) reject('document.dsl', `it is ${version}; version 1 is supported`);
   const raised = raisedIn(document);
   const taken = new Set<string>();
+  const findings: Finding[] = [];
 
   const nameFor = (name: string, place: string): string => {
     const inner = place.split('.').filter((part) => !['do', 'try', 'catch'].includes(part));
@@ -69,7 +72,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
     const seconds = durationOf(isObject(given) ? (given.after ?? given) : given);
     return (
       seconds ??
-      refuse(place, `${JSON.stringify(value)} is no duration such as PT5M or { minutes: 5 }`)
+      reject(place, `${JSON.stringify(value)} is no duration such as PT5M or { minutes: 5 }`)
     );
   };
 
@@ -77,6 +80,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
   const block = (tasks: Tasks, { place, after, isInner, states }: Block): Next => {
     const ids = new Map(tasks.map(([name]) => [name, nameFor(name, place)]));
     const list = tasks.map(([name]) => ids.get(name) as string);
+    findings.push(...listFindings(document, tasks, ids));
     const named = (next: Next): string => {
       if (next !== null) return next;
       const end = isInner ? nameFor('the end of the branch', place) : 'the end';
@@ -91,11 +95,11 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
         if (then === 'exit') return after;
         if (then === 'end')
           return isInner
-            ? refuse(at, '`then: end` within a try, for or fork is not supported')
+            ? reject(at, '`then: end` within a try, for or fork is not supported')
             : null;
         return (
           ids.get(String(then)) ??
-          refuse(
+          reject(
             at,
             `there is no task "${String(then)}" in the same list${suggestion(String(then), [...ids.keys()])}`,
           )
@@ -105,8 +109,11 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
       const id = list[index] as string;
       const onwards = next === null ? { End: true } : { Next: next };
       const inside = (value: Json | undefined, part: string, more: Partial<Block> = {}): Next =>
-        block(tasksOf(value, `${at}.${part}`, refuse), {
-          ...{ place: `${at}.${part}`, after: next, isInner, states },
+        block(tasksOf(value, `${at}.${part}`, reject), {
+          place: `${at}.${part}`,
+          after: next,
+          isInner,
+          states,
           ...more,
         });
       const machine = (value: Json | undefined, part: string): JsonObject => {
@@ -116,10 +123,10 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
       };
       const kind = kinds.find((one) => task[one] !== undefined);
       if (task.if !== undefined) {
-        // The task stands behind a Choice of its own.
+        // The task stands behind a Choice of its own. A task that is skipped does not follow its `then`.
         const inner = nameFor(`${id} itself`, place);
         const rule = { Variable: '$', StringEquals: String(task.if), Next: inner };
-        states[id] = { Type: 'Choice', Choices: [rule], Default: named(next) };
+        states[id] = { Type: 'Choice', Choices: [rule], Default: named(inOrder) };
         list[index] = inner;
       }
       const own = list[index] as string;
@@ -128,28 +135,45 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           ? {}
           : { TimeoutSeconds: secondsOf(task.timeout, `${at}.timeout`) };
       const service = (resource: string): StateDefinition => ({
-        ...{ Type: 'Task', Resource: `arn:aws:states:::${resource}` },
+        Type: 'Task',
+        Resource: `arn:aws:states:::${resource}`,
         ...timeout,
         ...onwards,
       });
       if (task.timeout !== undefined && !['call', 'run', 'emit', 'listen'].includes(kind ?? ''))
-        refuse(
+        reject(
           `${at}.timeout`,
           `a time limit of a ${kind} is not supported; give it to the calls within`,
         );
       switch (kind) {
-        case 'call':
-          states[own] = service(`open:${String(task.call)}`);
+        case 'call': {
+          const { method, subscription } = isObject(task.with) ? task.with : ({} as JsonObject);
+          if (isObject(subscription) && subscription.foreach !== undefined)
+            reject(`${at}.with.subscription`, 'the `foreach` of a subscription is not supported');
+          states[own] =
+            task.call === 'http' && typeof method === 'string'
+              ? { ...service('http:invoke'), Parameters: { Method: method.toUpperCase() } }
+              : service(`open:${String(task.call)}`);
           break;
+        }
         case 'run':
           states[own] = service('open:run');
           break;
         case 'emit':
           states[own] = service('events:emit');
           break;
-        case 'listen':
+        case 'listen': {
           states[own] = service('open:listen.waitForTaskToken');
+          const each = task.foreach ?? (isObject(task.listen) ? task.listen.foreach : undefined);
+          if (!isObject(each) || each.do === undefined) break;
+          // Its tasks run once for each event that was received.
+          const loop = nameFor(`each event of ${id}`, place);
+          const { End: _, ...waiting } = states[own];
+          states[own] = { ...waiting, Next: loop };
+          const processor = machine(each.do, 'foreach');
+          states[loop] = { Type: 'Map', MaxConcurrency: 1, ItemProcessor: processor, ...onwards };
           break;
+        }
         case 'set':
           states[own] = { Type: 'Pass', ...onwards };
           break;
@@ -160,7 +184,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           states[own] = { Type: 'Fail', Error: raisedName(task.raise as JsonObject) };
           break;
         case 'switch': {
-          const cases = tasksOf(task.switch, `${at}.switch`, refuse);
+          const cases = tasksOf(task.switch, `${at}.switch`, reject);
           const rules = cases.flatMap(([, one]) =>
             one.when === undefined
               ? []
@@ -190,28 +214,36 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
         case 'fork': {
           const fork = task.fork as JsonObject;
           if (fork.compete === true)
-            refuse(`${at}.fork`, 'branches that compete are not supported');
-          const branches = tasksOf(fork.branches, `${at}.fork.branches`, refuse);
+            reject(`${at}.fork`, 'branches that compete are not supported');
+          const branches = tasksOf(fork.branches, `${at}.fork.branches`, reject);
           states[own] = {
-            ...{ Type: 'Parallel', ...onwards },
+            Type: 'Parallel',
+            ...onwards,
             Branches: branches.map(([branch, one]) => machine([{ [branch]: one }], 'fork')),
           };
           break;
         }
         case 'try': {
-          const caught = isObject(task.catch) ? task.catch : refuse(at, 'a try needs a catch');
+          const caught = isObject(task.catch) ? task.catch : reject(at, 'a try needs a catch');
           const handler = caught.do === undefined ? next : inside(caught.do, 'catch');
           const names = errorNames(caught, raised);
-          const retry = retryOf(caught.retry, document);
+          const policy = policyOf(caught.retry, document, (why) =>
+            reject(`${at}.catch.retry`, why),
+          );
+          const retry = policy && retryOf(policy);
+          if (policy !== undefined && !hasLimit(policy) && document.timeout === undefined)
+            findings.push(unlimitedRetry(id));
           states[own] = {
-            ...{ Type: 'Parallel', Branches: [machine(task.try, 'try')], ...onwards },
+            Type: 'Parallel',
+            Branches: [machine(task.try, 'try')],
+            ...onwards,
             ...(retry && { Retry: [{ ErrorEquals: names, ...retry }] }),
             Catch: [{ ErrorEquals: names, Next: named(handler) }],
           };
           break;
         }
         default:
-          refuse(at, `it is none of the tasks ${kinds.join(', ')}`);
+          reject(at, `it is none of the tasks ${kinds.join(', ')}`);
       }
     }
     return (tasks[0] === undefined ? after : ids.get(tasks[0][0])) as Next;
@@ -219,28 +251,14 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
 
   const states: Record<string, StateDefinition> = {};
   taken.add('the end');
-  const tasks = tasksOf(document.do, 'do', refuse);
+  const tasks = tasksOf(document.do, 'do', reject);
   const start = block(tasks, { place: 'do', after: null, isInner: false, states });
   return {
-    ...{ StartAt: start as string, States: states },
+    StartAt: start as string,
+    States: states,
     ...(document.timeout !== undefined && {
       TimeoutSeconds: secondsOf(document.timeout, 'timeout'),
     }),
-    Findings: openFindings(document, tasks),
-  };
-}
-
-/** How often a whole try is repeated, and after how long. */
-function retryOf(given: Json | undefined, { use }: JsonObject): JsonObject | undefined {
-  const policies = (isObject(use) && isObject(use.retries) && use.retries) || {};
-  const policy = typeof given === 'string' ? policies[given] : given;
-  if (!isObject(policy)) return undefined;
-  const limit =
-    isObject(policy.limit) && isObject(policy.limit.attempt)
-      ? policy.limit.attempt.count
-      : undefined;
-  return {
-    ...{ IntervalSeconds: durationOf(policy.delay) ?? 0, BackoffRate: 1 },
-    MaxAttempts: typeof limit === 'number' ? limit : 99_999_999,
+    Findings: findings,
   };
 }

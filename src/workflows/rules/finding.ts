@@ -6,7 +6,9 @@ import { type FindingKind, type RuleId, workflowRules } from './rules.ts';
 export interface Finding extends SourceFinding {
   readonly rule: RuleId;
   readonly kind: FindingKind;
-  /** The states that the counterexample passes through. */
+  /** In BPMN, the ids of the elements in `states`. */
+  readonly ids?: readonly string[];
+  /** The states that the counterexample passes through; in BPMN, the ids of elements and flows. */
   readonly path?: readonly string[];
   /** The contents of the files for `--mocks` and `--input` with which an execution shows the defect. */
   readonly reproduction?: { readonly mocks: Json; readonly input?: Json };

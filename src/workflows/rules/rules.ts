@@ -92,6 +92,18 @@ export const workflowRules = {
     description: 'No execution reaches a step',
     fix: 'connect the step, or remove it',
   },
+  'missing-join': {
+    kind: 'twice',
+    severity: 'error',
+    description: 'Concurrent branches merge without a join, so what follows happens twice',
+    fix: 'join the branches with a parallel or an inclusive gateway',
+  },
+  disconnected: {
+    kind: 'unreachable',
+    severity: 'error',
+    description: 'An element lacks the sequence flow, link or association that it needs',
+    fix: 'connect the element, or remove it',
+  },
 } as const satisfies Readonly<Record<string, Rule & { readonly kind: FindingKind }>>;
 
 export type RuleId = keyof typeof workflowRules;

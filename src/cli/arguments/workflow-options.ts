@@ -1,0 +1,51 @@
+/** The options of `workflow`, and the command that repeats a call. */
+import type { FailOn } from '../../findings/policy.ts';
+import type { Io } from '../io.ts';
+import { shellCommand } from './arguments.ts';
+
+export interface WorkflowArguments {
+  readonly input?: string;
+  readonly mocks?: string;
+  readonly case?: string;
+  readonly undo?: Readonly<Record<string, string>>;
+  readonly seed?: number | string;
+  readonly picture?: string;
+  readonly out?: string;
+  readonly sarif?: string;
+  readonly config?: string;
+  readonly failOn?: FailOn;
+  readonly maxStates?: number;
+  readonly json?: boolean;
+}
+
+export function commandOf(files: readonly string[], given: WorkflowArguments, io: Io): string {
+  const {
+    input,
+    mocks,
+    case: name,
+    undo = {},
+    seed,
+    maxStates,
+    config,
+    failOn,
+    out,
+    sarif,
+  } = given;
+  const valued = {
+    input,
+    mocks,
+    case: name,
+    seed,
+    'max-states': maxStates,
+    config,
+    'fail-on': failOn,
+    out,
+    sarif,
+  };
+  const options = Object.entries(valued).flatMap(([option, value]) =>
+    value === undefined ? [] : [`--${option}`, String(value)],
+  );
+  const pairs = Object.entries(undo).map(([task, other]) => `${task}=${other}`);
+  const undos = pairs.length === 0 ? [] : ['--undo', ...pairs];
+  return `${io.calledAs} ${shellCommand(['workflow', ...files, ...options, ...undos])}`;
+}

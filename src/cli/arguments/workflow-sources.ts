@@ -1,0 +1,84 @@
+/** FILE|DIR of `workflow`: the workflows that the arguments name, whatever their format. */
+import { matchesGlob } from '../../findings/policy.ts';
+import { isUserMistake, UserMistake } from '../../index.ts';
+import { type Workflow, workflowsIn } from '../../studies/workflows/workflow-reports.ts';
+import type { WorkflowResults } from '../../studies/workflows/workflow-summary.ts';
+import { compositionFindings } from '../../workflows/index.ts';
+import { definedElsewhere } from '../../workflows/sources/detect.ts';
+import { unknownUntilApply } from '../../workflows/sources/terraform.ts';
+import type { Config } from '../files/config-file.ts';
+import { readText, sourceOf } from '../files/reading.ts';
+import { type FoundFile, isFolder, workflowFilesIn } from '../files/workflow-files.ts';
+import type { Io } from '../io.ts';
+import { isCompositionFile, namedComposition } from './composition-argument.ts';
+import { pathOf } from './workflow-argument.ts';
+
+export interface WorkflowSources extends Omit<WorkflowResults, 'reports'> {
+  readonly workflows: readonly Workflow[];
+  /** Whether the arguments are one file with one workflow. */
+  readonly isSingle: boolean;
+}
+
+/** An error in the only file is thrown. Among several files it is listed, and the others are still read. */
+export async function workflowSources(
+  typed: readonly string[],
+  config: Config,
+  io: Io,
+): Promise<WorkflowSources> {
+  const isExcluded = (path: string): boolean =>
+    (config.exclude ?? []).some((pattern) => matchesGlob(pattern, config.relativePath(path)));
+  const files: FoundFile[] = [];
+  const seen = new Set<string>();
+  let isOneFile = typed.length === 1;
+  for (const path of new Set(typed))
+    if (path === '-' || !(await isFolder(path, io.cwd))) files.push({ path });
+    else {
+      isOneFile = false;
+      files.push(...(await workflowFilesIn(path, io.cwd, isExcluded, seen)));
+    }
+  const workflows: Workflow[] = [];
+  const refused: string[] = [];
+  const skipped: WorkflowResults['skipped'][number][] = [];
+  for (const { path, skipped: reason } of files) {
+    if (reason !== undefined) skipped.push({ file: path, reason });
+    else if (isCompositionFile(path) && typed.includes(path))
+      workflows.push(await compositionIn(path, io));
+    else
+      try {
+        const text = await readText(pathOf(path), io);
+        workflows.push(...(await workflowsIn(text, sourceOf(path))));
+        for (const { name, elsewhere } of path === pathOf(path) ? definedElsewhere(text) : [])
+          if (elsewhere === unknownUntilApply)
+            refused.push(`${path}#${name}: its definition is ${elsewhere}`);
+          else
+            skipped.push({ file: `${path}#${name}`, reason: `its definition is in ${elsewhere}` });
+      } catch (error) {
+        if (isOneFile || !isUserMistake(error)) throw error;
+        refused.push(error.message);
+      }
+  }
+  if (workflows.length + refused.length === 0)
+    throw new UserMistake(
+      `there is no workflow in ${typed.join(', ')}: no file in Amazon States Language, BPMN or the Open Workflow format${skipped.map(({ file, reason }) => `. Skipped: ${file}: ${reason}`).join('')}`,
+    );
+  return { workflows, refused, skipped, isSingle: isOneFile && workflows.length === 1 };
+}
+
+/** A composition in a module of the user. Modules are run, so they are read only when they are named. */
+async function compositionIn(file: string, io: Io): Promise<Workflow> {
+  const { name, composition } = await namedComposition(file, io.cwd);
+  return {
+    file,
+    analyse: (options) => compositionFindings(composition, options),
+    locate: (finding) => finding,
+    async draw() {
+      const { compile } = await import('../../patterns/index.ts');
+      const { machineChart } = await import('../../reports/diagrams/machine-chart.ts');
+      const { statechart } = await import('../../reports/diagrams/statechart.ts');
+      const { machine, families } = compile(composition, name);
+      return statechart(
+        machineChart(name, [machine, ...Object.values(families).map((item) => item.machine)]),
+      );
+    },
+  };
+}

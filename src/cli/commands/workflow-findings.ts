@@ -1,0 +1,222 @@
+/** `workflow` without an execution: the findings of files and folders as text, JSON, SARIF, a page and an exit code. */
+import { type FailOn, fails } from '../../findings/policy.ts';
+import { sarifLog } from '../../findings/sarif.ts';
+import { UserMistake } from '../../index.ts';
+import { release } from '../../model/release.ts';
+import {
+  drawnFinding,
+  reportOf,
+  type Workflow,
+  type WorkflowReport,
+} from '../../studies/workflows/workflow-reports.ts';
+import { type WorkflowResults, worstFirst } from '../../studies/workflows/workflow-summary.ts';
+import { longestTime, type WorkflowAnswer, type WorkflowQuestion } from '../../workflows/index.ts';
+import { workflowRules } from '../../workflows/rules/rules.ts';
+import { tasksOf } from '../../workflows/system/engine.ts';
+import { isCompositionFile } from '../arguments/composition-argument.ts';
+import { undoingFrom } from '../arguments/workflow-argument.ts';
+import { commandOf, type WorkflowArguments } from '../arguments/workflow-options.ts';
+import { workflowSources } from '../arguments/workflow-sources.ts';
+import { type Config, readConfig } from '../files/config-file.ts';
+import { assertWritable, writeText } from '../files/files.ts';
+import type { ExitCode, Io } from '../io.ts';
+import { jsonDocument } from '../output/json-document.ts';
+import { bar, statusLine } from '../output/progress.ts';
+import { grouped } from '../output/words.ts';
+import { findingsText, folderText } from '../output/workflow-output.ts';
+
+export async function findingsCommand(
+  typed: readonly string[],
+  given: WorkflowArguments,
+  io: Io,
+): Promise<ExitCode> {
+  const { out, sarif, picture, json = false } = given;
+  const config = await readConfig(given.config, Object.keys(workflowRules), io.cwd);
+  const failOn = given.failOn ?? config.failOn ?? 'error';
+  const { workflows, refused, skipped, isSingle } = await workflowSources(typed, config, io);
+  const only = isSingle && out === undefined ? workflows[0] : undefined;
+  const option = (['undo', 'picture'] as const).find((one) => given[one] !== undefined);
+  if (only === undefined && option !== undefined)
+    throw new UserMistake(
+      `--${option} is for one workflow${out === undefined ? '' : ', and not for a page'}; leave it out${workflows.length > 1 ? `, or name one, such as ${workflows[0]?.file}` : ''}`,
+    );
+  for (const path of [out, sarif, picture]) if (path !== undefined) await assertWritable(path, io);
+  const command = commandOf(typed, given, io);
+  const longest = only?.definition && longestTime(only.definition);
+  const printed = (reports: readonly WorkflowReport[], remarks: readonly string[]): string => {
+    const results = { reports: worstFirst(reports), refused, skipped };
+    const [report] = reports;
+    if (only === undefined || report === undefined)
+      return json
+        ? jsonDocument({
+            workflows: results.reports,
+            refused,
+            skipped,
+            failOn,
+            ...(out !== undefined && { page: out }),
+          })
+        : folderText(results, { command, failOn, remarks }, io);
+    const statesCompensations = only.definition === undefined && !isCompositionFile(only.file);
+    if (!json)
+      return findingsText(
+        report,
+        results,
+        { command, failOn, remarks, longest, statesCompensations },
+        io,
+      );
+    const seconds = Number.isFinite(longest?.seconds) ? longest?.seconds : null;
+    return jsonDocument({
+      ...report,
+      refused,
+      skipped,
+      failOn,
+      ...(longest && { longest: { ...longest, seconds } }),
+    });
+  };
+  const reports = analysed(workflows, config, given, io, (soFar) =>
+    io.soFar?.(printed(soFar, ['Interrupted: these are the findings so far.'])),
+  );
+  const results = { reports: worstFirst(reports), refused, skipped };
+  const remarks = only === undefined ? [...unusedEntries(config, workflows, reports)] : [];
+  if (only !== undefined && picture !== undefined) {
+    await writeText(picture, await only.draw(drawnFinding(reports[0] as WorkflowReport)), io);
+    remarks.push(`The picture: ${picture}`);
+  }
+  if (out !== undefined) {
+    const pictures = new Map<string, string>();
+    for (const [index, report] of reports.entries()) {
+      const finding = drawnFinding(report);
+      if (finding !== undefined)
+        pictures.set(report.file, await (workflows[index] as Workflow).draw(finding));
+    }
+    const { workflowPage } = await import('../../studies/workflows/workflow-page.ts');
+    await writeText(out, workflowPage({ ...results, pictures, command }), io);
+    remarks.push(`The page: ${out}`);
+  }
+  if (sarif !== undefined) {
+    await writeText(sarif, `${JSON.stringify(sarifOf(results), null, 2)}\n`, io);
+    remarks.push(`The SARIF log: ${sarif}`);
+  }
+  io.out(printed(reports, remarks));
+  return exitOf(results, failOn);
+}
+
+/** The same rule for one file and for a folder. */
+function exitOf({ reports, refused }: WorkflowResults, failOn: FailOn): ExitCode {
+  if (reports.some(({ findings }) => findings.some((one) => fails(one, failOn)))) return 1;
+  if (refused.length > 0) return 2;
+  return reports.every(({ isComplete }) => isComplete) ? 0 : 3;
+}
+
+/** How often the result for Ctrl-C is renewed. */
+const soFarEveryMs = 200;
+
+/** `keep` gets the reports so far, in which the workflows that are not finished count as incomplete. */
+function analysed(
+  workflows: readonly Workflow[],
+  config: Config,
+  given: WorkflowArguments,
+  io: Io,
+  keep: (soFar: readonly WorkflowReport[]) => void,
+): readonly WorkflowReport[] {
+  const reports: WorkflowReport[] = [];
+  const line = statusLine(io, given.json === true);
+  const report = (workflow: Workflow, answer: WorkflowAnswer) =>
+    reportOf(workflow, answer, config, config.relativePath(workflow.file));
+  let keptAt = Number.NEGATIVE_INFINITY;
+  try {
+    for (const [index, workflow] of workflows.entries()) {
+      const onProgress: WorkflowQuestion['onProgress'] = ({ states, findings }) => {
+        const share = workflows.length > 1 ? `${bar(index / workflows.length)} ` : '';
+        line.show(() => `${share}${grouped(states)} states: ${workflow.file}`);
+        if (io.soFar === undefined || performance.now() - keptAt < soFarEveryMs) return;
+        const nothing = {
+          findings: [],
+          undoing: new Map(),
+          distinct: 0,
+          isComplete: false,
+          checked: [],
+          notChecked: [],
+        };
+        const later = workflows.slice(index + 1).map((one) => report(one, nothing));
+        keep([...reports, report(workflow, { ...nothing, findings, distinct: states }), ...later]);
+        keptAt = performance.now();
+      };
+      onProgress({ states: 0, findings: [] });
+      reports.push(
+        report(workflow, workflow.analyse({ ...optionsFor(workflow, config, given), onProgress })),
+      );
+    }
+  } finally {
+    line.end();
+  }
+  keep(reports);
+  return reports;
+}
+
+function optionsFor(
+  { definition, file }: Workflow,
+  config: Config,
+  { undo, maxStates }: WorkflowArguments,
+): WorkflowQuestion {
+  if (undo !== undefined && definition === undefined && !isCompositionFile(file))
+    throw new UserMistake(
+      '--undo is not for BPMN, in which compensation events say which task undoes which; leave it out',
+    );
+  return {
+    undoing:
+      definition === undefined
+        ? new Map(Object.entries(undo ?? {}))
+        : undoingFrom(definition, undo ?? {}),
+    compensations: config.compensations,
+    idempotent: config.idempotent ?? [],
+    ...(maxStates !== undefined && { maxStates }),
+  };
+}
+
+/** A misspelt name in the config file would otherwise go unnoticed. One file alone is not expected to use every entry. */
+function unusedEntries(
+  config: Config,
+  workflows: readonly Workflow[],
+  reports: readonly WorkflowReport[],
+): readonly string[] {
+  const tasks = new Set(
+    workflows.flatMap(({ definition }) =>
+      definition ? tasksOf(definition).map(([name]) => name) : [],
+    ),
+  );
+  const names = new Set([...[...config.compensations].flat(2), ...(config.idempotent ?? [])]);
+  const used = new Set(
+    reports.flatMap(({ suppressed }) => suppressed.map(({ suppression }) => suppression)),
+  );
+  const unused = [
+    ...[...names].filter((name) => !tasks.has(name)).map((name) => `the task "${name}"`),
+    ...(config.suppress ?? []).flatMap((one, index) =>
+      used.has(one) ? [] : [`suppress[${index}]`],
+    ),
+  ];
+  return unused.length === 0
+    ? []
+    : [`In ${config.file}, nothing here matches ${unused.join(', ')}.`];
+}
+
+const sarifOf = ({ reports, refused, skipped }: WorkflowResults): object =>
+  sarifLog({
+    version: release,
+    rules: workflowRules,
+    results: reports.flatMap(({ file, findings, suppressed }) =>
+      [...findings, ...suppressed].map((finding) => ({ subject: file, finding })),
+    ),
+    notifications: [
+      ...refused.map((text) => ({ level: 'error', text }) as const),
+      ...reports
+        .filter(({ isComplete }) => !isComplete)
+        .map(
+          ({ file }) =>
+            ({ level: 'warning', text: `${file}: the analysis is incomplete` }) as const,
+        ),
+      ...skipped.map(
+        ({ file, reason }) => ({ level: 'note', text: `Skipped: ${file}: ${reason}` }) as const,
+      ),
+    ],
+  });

@@ -1,0 +1,92 @@
+/** `counterpoint.config.json`: suppressions, severities, compensation pairs and idempotent tasks. */
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import * as v from 'valibot';
+import { severities } from '../../findings/finding.ts';
+import { failLevels } from '../../findings/policy.ts';
+import { suggestion, UserMistake } from '../../index.ts';
+import { isRecord } from '../../model/data/forms.ts';
+import { jsonOf } from './json.ts';
+import { exists, readText } from './reading.ts';
+import { valid } from './valid.ts';
+
+const configName = 'counterpoint.config.json';
+
+const name = v.pipe(v.string(), v.nonEmpty('a text that is not empty'));
+
+const schemaFor = (rules: readonly string[]) =>
+  v.strictObject({
+    failOn: v.optional(v.picklist(failLevels)),
+    exclude: v.optional(v.array(name)),
+    severity: v.optional(v.record(v.picklist(rules), v.picklist(severities))),
+    suppress: v.optional(
+      v.array(
+        v.pipe(
+          v.strictObject({
+            rule: v.optional(v.picklist(rules)),
+            file: v.optional(name),
+            state: v.optional(name),
+            reason: name,
+          }),
+          v.check(
+            (one) => (one.rule ?? one.file ?? one.state) !== undefined,
+            'limited to a rule, a file or a state',
+          ),
+        ),
+      ),
+    ),
+    compensations: v.optional(
+      v.custom<Readonly<Record<string, unknown>>>(
+        isRecord,
+        'an object such as {"Charge": "Refund"}',
+      ),
+    ),
+    idempotent: v.optional(v.array(name)),
+  });
+
+export interface Config extends Omit<v.InferOutput<ReturnType<typeof schemaFor>>, 'compensations'> {
+  /** Undefined if there is no config file. */
+  readonly file: string | undefined;
+  readonly compensations: ReadonlyMap<string, readonly string[]>;
+  /** A path of the command line as the patterns of the file see it: relative to its folder, with slashes. */
+  readonly relativePath: (path: string) => string;
+}
+
+/** Reads the given file, or else the nearest one in the working folder or above it, within the repository. */
+export async function readConfig(
+  given: string | undefined,
+  rules: readonly string[],
+  cwd: string,
+): Promise<Config> {
+  const file = given ?? (await nearestConfig(cwd));
+  const folder = file === undefined ? cwd : dirname(resolve(cwd, file));
+  const relativePath = (path: string): string =>
+    relative(folder, resolve(cwd, path)).split(sep).join('/');
+  if (file === undefined) return { file, compensations: new Map(), relativePath };
+  const schema = schemaFor(rules);
+  const value = jsonOf(await readText(file, { cwd }), file);
+  if (!isRecord(value))
+    throw new UserMistake(`${file} must hold an object, such as {"failOn": "warning"}`);
+  const known = Object.keys(schema.entries);
+  const unknown = Object.keys(value).find((key) => !known.includes(key));
+  if (unknown !== undefined)
+    throw new UserMistake(
+      `${file} has the unknown field "${unknown}"${suggestion(unknown, known)}`,
+    );
+  const { compensations = {}, ...others } = valid(schema, value, file);
+  // A record of valibot would drop a task that is named `constructor`.
+  const pairs = Object.entries(compensations).map(
+    ([task, undo]) =>
+      [
+        task,
+        valid(v.array(name), Array.isArray(undo) ? undo : [undo], `${file}: compensations.${task}`),
+      ] as const,
+  );
+  return { ...others, file, compensations: new Map(pairs), relativePath };
+}
+
+async function nearestConfig(cwd: string): Promise<string | undefined> {
+  for (let folder = resolve(cwd); ; folder = dirname(folder)) {
+    if (await exists(configName, { cwd: folder })) return relative(cwd, join(folder, configName));
+    if (dirname(folder) === folder || (await exists('.git', { cwd: folder }))) return undefined;
+  }
+}

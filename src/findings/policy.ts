@@ -1,0 +1,84 @@
+/** What a project decides about findings: which are suppressed, how severe each rule is, and which fail the command. */
+import { type Severity, type SourceFinding, severities } from './finding.ts';
+
+/** It matches a finding if all its fields do. */
+export interface Suppression {
+  readonly rule?: string | undefined;
+  /** A pattern for {@link matchesGlob}; it may end in `#Name` for one workflow of a file. */
+  readonly file?: string | undefined;
+  /** The state, task or element at which the finding is reported: its name, or in BPMN its id. */
+  readonly state?: string | undefined;
+  readonly reason: string;
+}
+
+export interface Policy {
+  readonly suppress?: readonly Suppression[] | undefined;
+  /** By rule id. It replaces the severity of all findings of the rule. */
+  readonly severity?: Readonly<Record<string, Severity>> | undefined;
+}
+
+export type FailOn = Severity | 'never';
+
+export const failLevels: readonly FailOn[] = [...severities, 'never'];
+
+export const fails = ({ severity }: SourceFinding, failOn: FailOn): boolean =>
+  failOn !== 'never' && severities.indexOf(severity) <= severities.indexOf(failOn);
+
+export type Suppressed<F> = F & { readonly suppression: Suppression };
+
+/** The findings of a file under a policy, the most severe first. `file` is relative to the folder of the patterns. */
+export function underPolicy<F extends SourceFinding & { readonly ids?: readonly string[] }>(
+  all: readonly F[],
+  file: string,
+  { suppress = [], severity = {} }: Policy,
+): { readonly findings: readonly F[]; readonly suppressed: readonly Suppressed<F>[] } {
+  const applicable = suppress.filter(
+    (one) =>
+      one.file === undefined ||
+      [file, file.replace(/#[^/]*$/, '')].some((path) => matchesGlob(one.file as string, path)),
+  );
+  const findings: F[] = [];
+  const suppressed: Suppressed<F>[] = [];
+  for (const original of all) {
+    const finding = { ...original, severity: severity[original.rule] ?? original.severity };
+    const suppression = applicable.find(
+      ({ rule = finding.rule, state }) =>
+        rule === finding.rule &&
+        [undefined, finding.states[0] ?? '', finding.ids?.[0] ?? ''].includes(state),
+    );
+    if (suppression === undefined) findings.push(finding);
+    else suppressed.push({ ...finding, suppression });
+  }
+  const rank = (one: F): number => severities.indexOf(one.severity);
+  return { findings: findings.sort((a, b) => rank(a) - rank(b)), suppressed };
+}
+
+/** `*` matches within a name and `**` any number of folders. A pattern that matches a folder matches all that is in it. */
+export function matchesGlob(pattern: string, path: string): boolean {
+  const names = path.split('/');
+  let positions = [0];
+  for (const part of pattern.split('/').filter((one) => one !== '' && one !== '.')) {
+    const [first] = positions;
+    if (first === undefined) return false;
+    if (part === '**')
+      positions = Array.from({ length: names.length - first + 1 }, (_, step) => first + step);
+    else
+      positions = positions
+        .filter((at) => at < names.length && matchesName(part, names[at] as string))
+        .map((at) => at + 1);
+  }
+  return positions.length > 0;
+}
+
+function matchesName(pattern: string, name: string): boolean {
+  const [head = '', ...parts] = pattern.split('*');
+  const tail = parts.pop();
+  if (tail === undefined) return name === head;
+  let position = head.length;
+  for (const part of parts) {
+    const found = name.indexOf(part, position);
+    if (found < 0) return false;
+    position = found + part.length;
+  }
+  return name.startsWith(head) && name.endsWith(tail) && position <= name.length - tail.length;
+}

@@ -1,0 +1,87 @@
+/** Findings in SARIF 2.1.0 (OASIS), which code scanning services and editors read. */
+import { type Rule, type Severity, type SourceFinding, sentenceOf } from './finding.ts';
+import type { Suppression } from './policy.ts';
+
+export interface SarifRun {
+  readonly version: string;
+  readonly rules: Readonly<Record<string, Rule>>;
+  readonly results: readonly {
+    /** The file, with `#Name` if it holds several things that are analysed. */
+    readonly subject: string;
+    readonly finding: SourceFinding & { readonly suppression?: Suppression };
+  }[];
+  /** What was not analysed, or not completely. */
+  readonly notifications: readonly { readonly level: Severity; readonly text: string }[];
+}
+
+/** Of a longer counterexample, a message shows the last steps. */
+const maxSteps = 30;
+
+export function sarifLog({ version, rules, results, notifications }: SarifRun): object {
+  const ids = Object.keys(rules);
+  const driver = {
+    name: 'Counterpoint',
+    version,
+    rules: Object.entries(rules).map(([id, { severity, description, fix }]) => ({
+      id,
+      shortDescription: { text: `${description}.` },
+      help: { text: `Fix: ${fix}.` },
+      defaultConfiguration: { level: severity },
+    })),
+  };
+  return {
+    $schema: 'https://json.schemastore.org/sarif-2.1.0.json',
+    version: '2.1.0',
+    runs: [
+      {
+        tool: { driver },
+        columnKind: 'utf16CodeUnits',
+        invocations: [
+          {
+            executionSuccessful: !notifications.some(({ level }) => level === 'error'),
+            toolExecutionNotifications: notifications.map(({ level, text }) => ({
+              level,
+              message: { text: literal(text) },
+            })),
+          },
+        ],
+        results: results.map(({ subject, finding }) => {
+          const { rule, severity, states, location, suppression } = finding;
+          const region = location && { startLine: location.line, startColumn: location.column };
+          const uri = uriOf(location?.file ?? subject.replace(/#[^/]*$/, ''));
+          return {
+            ruleId: rule,
+            ruleIndex: ids.indexOf(rule),
+            level: severity,
+            message: { text: literal(messageOf(finding)) },
+            locations: [
+              {
+                physicalLocation: { artifactLocation: { uri }, region: region ?? { startLine: 1 } },
+                logicalLocations: states.slice(0, 1).map((name) => ({ name })),
+              },
+            ],
+            // Without the line, so that an edit elsewhere in the file does not make the finding a new one.
+            partialFingerprints: { 'subjectRuleStates/v1': [subject, rule, ...states].join('|') },
+            ...(suppression && {
+              suppressions: [{ kind: 'external', justification: suppression.reason }],
+            }),
+          };
+        }),
+      },
+    ],
+  };
+}
+
+function messageOf(finding: SourceFinding): string {
+  const { fix, story } = finding;
+  const steps = story.map((step, index) => `${index + 1}. ${step}`).slice(-maxSteps);
+  return [sentenceOf(finding), ...steps, `Fix: ${fix}.`].join('\n');
+}
+
+/** Brackets would make a name a link (section 3.11.6). */
+const literal = (text: string): string => text.replace(/\[([^[\]]*)\](?=\()/g, '\\[$1\\]');
+
+function uriOf(path: string): string {
+  const encoded = path.split(/[/\\]/).map(encodeURIComponent).join('/');
+  return path.startsWith('/') ? `file://${encoded}` : encoded.replace(/^\.\//, '');
+}

@@ -1,0 +1,71 @@
+/** What the reports on several workflows have in common. */
+import { severities } from '../../findings/finding.ts';
+import type { FindingKind } from '../../workflows/index.ts';
+import type { WorkflowReport } from './workflow-reports.ts';
+
+/** The result of one call of the command. */
+export interface WorkflowResults {
+  readonly reports: readonly WorkflowReport[];
+  /** Workflows that could not be read, each as a message with its file. */
+  readonly refused: readonly string[];
+  /** Files and folders that may hold a workflow and were not analysed. */
+  readonly skipped: readonly { readonly file: string; readonly reason: string }[];
+}
+
+/** The kinds of findings, the worst first, and what a workflow with one is said to do. */
+export const kinds: readonly { readonly kind: FindingKind; readonly words: string }[] = [
+  { kind: 'waits', words: 'can wait forever' },
+  { kind: 'half done', words: 'can fail with a step done and not undone' },
+  { kind: 'under way', words: 'can end before a step that was called off' },
+  { kind: 'hidden', words: 'can succeed after an error without telling of it' },
+  { kind: 'uncaught', words: 'can end with an error that nothing catches' },
+  { kind: 'twice', words: 'can do a step twice' },
+  { kind: 'runs on', words: 'can run on from one way into another' },
+  { kind: 'endless', words: 'can repeat without a limit' },
+  { kind: 'unreachable', words: 'have a step that is never reached' },
+];
+
+export const countOf = ({ findings }: WorkflowReport, wanted: FindingKind): number =>
+  findings.filter(({ kind }) => kind === wanted).length;
+
+/** The files without the folder that all of them have in common. */
+export function shortNames(reports: readonly WorkflowReport[]): (one: WorkflowReport) => string {
+  const folders = reports.map(({ file }) => file.split('/').slice(0, -1));
+  const [first = []] = folders;
+  const other = first.findIndex((part, index) => folders.some((one) => one[index] !== part));
+  const common = first.slice(0, other < 0 ? first.length : other);
+  return ({ file }) => file.split('/').slice(common.length).join('/');
+}
+
+/** By the severity of the worst finding, then by its kind, then by file. */
+export function worstFirst(reports: readonly WorkflowReport[]): readonly WorkflowReport[] {
+  const rankOf = ({ findings }: WorkflowReport): number => {
+    const ranks = findings.map(
+      ({ severity, kind }) =>
+        severities.indexOf(severity) * kinds.length + kinds.findIndex((one) => one.kind === kind),
+    );
+    return ranks.reduce((least, rank) => Math.min(least, rank), severities.length * kinds.length);
+  };
+  return reports.toSorted((a, b) => rankOf(a) - rankOf(b) || (a.file < b.file ? -1 : 1));
+}
+
+/** `12 of 87 workflows can wait forever`, for each kind that occurs. */
+export function summaryOf(reports: readonly WorkflowReport[]): readonly string[] {
+  const all = `${reports.length} workflow${reports.length === 1 ? '' : 's'}`;
+  return kinds.flatMap(({ kind, words }) => {
+    const count = reports.filter((one) => countOf(one, kind) > 0).length;
+    if (count === 0) return [];
+    return [`${count} of ${all} ${count === 1 ? words.replace(/^have /, 'has ') : words}`];
+  });
+}
+
+/** The workflows in which the analysis is incomplete; undefined if there are none. */
+export function unfinishedWords(reports: readonly WorkflowReport[]): string | undefined {
+  const unfinished = reports.filter(({ isComplete }) => !isComplete).map(shortNames(reports));
+  if (unfinished.length === 0) return undefined;
+  const rest = unfinished.length - maxNames;
+  const names = `${unfinished.slice(0, maxNames).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+  return `The analysis is incomplete, so there can be more findings in ${names}`;
+}
+
+const maxNames = 5;

@@ -1,0 +1,112 @@
+/** Finds in a counterexample the split that is to blame for what goes wrong at a later gateway. */
+import { ancestorsOf, type BpmnNode, downstreamOf, type Flow, processOf } from './graph.ts';
+import type { Move } from './move.ts';
+import { isToken, type Place } from './net.ts';
+
+/** A token, and the move that made it from an earlier one. */
+interface Lineage {
+  readonly move: Move;
+  readonly before: Lineage | undefined;
+}
+
+function lineages(path: readonly Move[]): ReadonlyMap<Place, readonly Lineage[]> {
+  const tokens = new Map<Place, Lineage[]>();
+  for (const move of path) {
+    const before = tokens.get(move.token)?.[0];
+    for (const place of move.takes) tokens.get(place)?.shift();
+    for (const place of move.puts.filter(isToken))
+      tokens.set(place, [...(tokens.get(place) ?? []), { move, before }].slice(-2));
+  }
+  return tokens;
+}
+
+/**
+ * The node at which the two tokens parted. Undefined if both have since passed the same node: then they were merged
+ * earlier, or they stem from different rounds of a loop, and the place at which they meet is not at fault.
+ */
+export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): BpmnNode | undefined {
+  const tokens = lineages(path);
+  const [first, second] = pair.map((place) => {
+    const moves: Move[] = [];
+    for (let one = tokens.get(place)?.at(-1); one !== undefined; one = one.before)
+      moves.push(one.move);
+    return moves;
+  }) as [Move[], Move[]];
+  const shared = new Set(second);
+  const fork = first.find((move) => shared.has(move));
+  const since = (moves: readonly Move[]): readonly BpmnNode[] =>
+    moves.slice(0, fork && moves.indexOf(fork)).map(({ token }) => token.node);
+  const passed = new Set(since(first));
+  // A task and its non-interrupting boundary event part at the task.
+  const handler = path.findLast(
+    (move) =>
+      first.includes(move) !== shared.has(move) &&
+      move.token.node.handlers.some((one) => !one.interrupts && move.passes.includes(one)),
+  );
+  const common = since(second).filter((node) => passed.has(node));
+  if (common.some((node) => node !== handler?.token.node)) return undefined;
+  if (common.length > 0) return handler?.token.node;
+  return fork?.token.node ?? pair[0].node.parent;
+}
+
+/** The last choice on the path after which no token could reach these flows any more. */
+export function choiceAgainst(
+  path: readonly Move[],
+  join: BpmnNode,
+  missing: readonly Flow[],
+): BpmnNode | undefined {
+  const leadsThere = (nodes: readonly BpmnNode[], flows: readonly Flow[]): boolean => {
+    const reached = downstreamOf(nodes, join);
+    return missing.some(
+      (flow) =>
+        flows.includes(flow) ||
+        reached.has(flow.source.kind === 'boundary' ? (flow.source.host as BpmnNode) : flow.source),
+    );
+  };
+  const candidates = path.filter(({ token: { node }, passes }) => {
+    const isChoice = node.outgoing.length + node.handlers.length > 1 && node.kind !== 'parallel';
+    return isChoice && node.parent === join.parent && passes.includes(node);
+  });
+  const against = candidates.slice(-50).findLast(({ token, passes }) => {
+    const taken = passes.filter((one): one is Flow => 'condition' in one);
+    return (
+      leadsThere([token.node], []) &&
+      !leadsThere(
+        taken.map(({ target }) => target),
+        taken,
+      )
+    );
+  });
+  return against?.token.node;
+}
+
+/**
+ * Two choices by data, one that led to a wait and one in another pool. Pools often decide on data that they have
+ * exchanged, so a deadlock that needs both choices may be impossible. Empty if there is no such pair.
+ */
+export function pairedChoices(
+  path: readonly Move[],
+  waiting: readonly BpmnNode[],
+): readonly BpmnNode[] {
+  const choices = path
+    .map(({ token }) => token.node)
+    .filter(
+      ({ kind, outgoing }) =>
+        outgoing.length > 1 &&
+        (kind === 'exclusive' ||
+          kind === 'inclusive' ||
+          outgoing.some(({ condition }) => condition !== undefined)),
+    );
+  for (const wait of waiting) {
+    const around = [wait, ...ancestorsOf(wait)];
+    const own = choices.findLast((choice) => {
+      const leads = choice.outgoing.map(({ target }) =>
+        around.some((one) => downstreamOf([target], choice).has(one)),
+      );
+      return leads.includes(true) && leads.includes(false);
+    });
+    const other = choices.findLast((choice) => processOf(choice) !== processOf(wait));
+    if (own !== undefined && other !== undefined) return [own, other];
+  }
+  return [];
+}

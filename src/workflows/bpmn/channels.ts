@@ -1,0 +1,77 @@
+/** Connects the senders and receivers of messages and signals. */
+import { type BpmnNode, type Channel, processOf } from './graph.ts';
+import type { Element } from './xml.ts';
+
+/** Only these wait for a message. A message flow into any other activity does not hold up its token (13.3.3). */
+const isReceiver = ({ kind, trigger }: BpmnNode): boolean =>
+  (kind === 'start' || kind === 'catch' || kind === 'boundary') &&
+  ['message', 'signal', 'none'].includes(trigger);
+
+export function connectChannels(
+  messageFlows: readonly Element[],
+  nodes: ReadonlyMap<Element | undefined, BpmnNode>,
+): void {
+  for (const { id, sourceRef, targetRef } of messageFlows) {
+    const [source, target] = [nodes.get(sourceRef), nodes.get(targetRef)];
+    if (target === undefined || !isReceiver(target)) continue;
+    if (source === undefined) target.hasOutsideSender = true;
+    else connect({ id, source, target, isDrawn: true });
+  }
+  const senders = new Map<string, BpmnNode[]>();
+  const keyOf = ({ trigger, code }: BpmnNode): string => `${trigger} ${code}`;
+  const named = [...nodes.values()].filter(
+    ({ trigger, code }) => code !== undefined && (trigger === 'message' || trigger === 'signal'),
+  );
+  for (const node of named.filter((one) => !isReceiver(one)))
+    senders.set(keyOf(node), [...(senders.get(keyOf(node)) ?? []), node]);
+  for (const target of named) {
+    if (!isReceiver(target) || target.receives.length > 0 || target.hasOutsideSender) continue;
+    for (const source of senders.get(keyOf(target)) ?? []) {
+      // A message, and whatever starts a process, is for another instance than the one that sends it.
+      const isForOther = target.trigger === 'message' || (target.kind === 'start' && !target.host);
+      if (isForOther && processOf(source) === processOf(target)) target.hasOutsideSender = true;
+      else connect({ id: `${source.id} ${target.id}`, source, target, isDrawn: false });
+    }
+  }
+  const drawn = new Set(
+    messageFlows.flatMap(({ sourceRef, targetRef }) => [
+      nodes.get(sourceRef),
+      nodes.get(targetRef),
+    ]),
+  );
+  const unconnected = [...nodes.values()].filter(
+    (node) => node.trigger === 'message' && node.code === undefined && !drawn.has(node),
+  );
+  const anonymous = unconnected.filter((node) => !isReceiver(node));
+  for (const node of anonymous.length > 0 ? unconnected.filter(isReceiver) : [])
+    node.possibleSenders = anonymous.filter((one) => processOf(one) !== processOf(node));
+}
+
+function connect(channel: Channel): void {
+  channel.source.sends.push(channel);
+  channel.target.receives.push(channel);
+}
+
+/** Groups of processes that communicate. Each group is analysed by itself. */
+export function collaborationsOf(
+  processes: readonly BpmnNode[],
+  nodes: Iterable<BpmnNode>,
+): readonly (readonly BpmnNode[])[] {
+  const partners = new Map(processes.map((process) => [process, new Set<BpmnNode>()]));
+  for (const { sends } of nodes)
+    for (const { source, target } of sends) {
+      partners.get(processOf(source))?.add(processOf(target));
+      partners.get(processOf(target))?.add(processOf(source));
+    }
+  const left = new Set(processes);
+  const groups: (readonly BpmnNode[])[] = [];
+  for (const first of left) {
+    const group = new Set([first]);
+    for (const member of group) {
+      left.delete(member);
+      for (const partner of partners.get(member) ?? []) group.add(partner);
+    }
+    groups.push(processes.filter((one) => group.has(one)));
+  }
+  return groups;
+}

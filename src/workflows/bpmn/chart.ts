@@ -1,0 +1,31 @@
+/** A BPMN file without coordinates as a statechart, which is laid out automatically. */
+import type { Chart, ChartState } from '../../reports/diagrams/statechart.ts';
+import { type BpmnNode, type BpmnProcess, exitsOf } from './graph.ts';
+
+/** `marked` are ids of elements. */
+export function bpmnChart(
+  { processes, nodes }: BpmnProcess,
+  title: string,
+  marked: readonly string[],
+): Chart {
+  const inside = ({ children }: BpmnNode): readonly ChartState[] =>
+    children
+      .filter(({ kind }) => kind !== 'boundary')
+      .map((node) => ({
+        id: node.id,
+        name: node.name,
+        note: node.kind,
+        ...(node.children.length > 0 && { children: inside(node) }),
+      }));
+  const ways = [...nodes.values()]
+    .filter(({ kind }) => kind !== 'boundary')
+    .flatMap((node) =>
+      exitsOf(node).map(({ source, target }) => ({
+        from: node.id,
+        to: target.id,
+        label: source === node ? '' : source.trigger,
+        isError: source !== node,
+      })),
+    );
+  return { title, states: processes.flatMap(inside), ways, marked };
+}

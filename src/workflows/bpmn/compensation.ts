@@ -1,0 +1,51 @@
+/** Compensation (13.5.5): completed activities are compensated one at a time, in the reverse order of the flow. */
+import { type BpmnNode, isInside, isScope } from './graph.ts';
+import { entries, type Move, moveOf, type View } from './move.ts';
+import type { Place } from './net.ts';
+
+/** The moves of a token that throws a compensation; undefined once nothing is left to compensate or to wait for. */
+export function compensationMoves(view: View, token: Place): readonly Move[] | undefined {
+  const { net, places } = view;
+  const event = token.node;
+  const parent = event.parent as BpmnNode;
+  const scope = parent.isEventSubprocess ? (parent.parent as BpmnNode) : parent;
+  const isInReach = (node: BpmnNode): boolean => isInside(node, scope);
+  const isRunning = places.some(
+    ({ kind, node }) =>
+      kind === 'active' &&
+      (node.isForCompensation || node.parent?.compensation === node) &&
+      isInReach(node) &&
+      !isInside(event, node),
+  );
+  if (isRunning) return [];
+  /** An activity inside a subprocess is reached if that has completed and has no handler of its own. */
+  const isTarget = (activity: BpmnNode): boolean => {
+    const around = activity.parent as BpmnNode;
+    if (activity === event.compensates) return true;
+    if (around === scope || around === parent) return event.compensates === undefined;
+    return (
+      around.compensation === undefined && view.has(net.at('done', around)) && isTarget(around)
+    );
+  };
+  const positionOf = ({ node }: Place): number => net.at('active', node).index;
+  const [last] = places
+    .filter(
+      ({ kind, node }) => kind === 'done' && node.compensation && isInReach(node) && isTarget(node),
+    )
+    .sort((a, b) => positionOf(b) - positionOf(a));
+  if (last === undefined) return undefined;
+  const activity = last.node;
+  const handler = activity.compensation as BpmnNode;
+  const label = `${handler.name} compensates ${activity.name}`;
+  // The handler on the boundary of a subprocess stands for those inside it.
+  const covered = handler.isEventSubprocess
+    ? []
+    : places.filter(({ kind, node }) => kind === 'done' && isInside(node, activity));
+  const begin = { takes: [last, ...covered], passes: [event, handler] };
+  if (!isScope(handler))
+    return [moveOf(token, label, 'certain', begin, { puts: handler.sends.map(net.on) })];
+  const puts = [net.at('active', handler), ...handler.sends.map(net.on)];
+  return entries(view, handler).map((effects) =>
+    moveOf(token, label, 'certain', begin, { puts }, ...effects),
+  );
+}

@@ -1,0 +1,152 @@
+/** Events that are thrown, and the handlers that catch them: boundary events and event subprocesses (13.5). */
+import { compensationMoves } from './compensation.ts';
+import { ancestorsOf, type BpmnNode, catcherOf, isExternal, isScope, processOf } from './graph.ts';
+import { deactivation, departures, type Effect, type Move, moveOf, type View } from './move.ts';
+import { containsTask, type Place } from './net.ts';
+
+interface Receipt {
+  readonly nature: Move['nature'];
+  readonly effect: Effect;
+}
+
+/** How a catching event can be triggered now. Messages and signals from within the file are buffered. */
+export function receipts(
+  view: View,
+  event: BpmnNode,
+  fromOutside: Move['nature'],
+): readonly Receipt[] {
+  if (event.trigger === 'timer') return [{ nature: 'certain', effect: {} }];
+  const found: Receipt[] = event.receives
+    .filter((channel) => view.has(view.net.on(channel)))
+    .map((channel) => {
+      // A repeated sender sends an unknown number of messages, so a waiting receiver never runs out of them.
+      const isRepeated =
+        event.kind === 'catch' &&
+        [channel.source, ...ancestorsOf(channel.source)].some((one) => one.isRepeated);
+      return { nature: 'certain', effect: { takes: isRepeated ? [] : [view.net.on(channel)] } };
+    });
+  return isExternal(event) ? [...found, { nature: fromOutside, effect: {} }] : found;
+}
+
+/** The ways in which a handler takes over from the activity or scope that it belongs to. */
+export function firings(view: View, handler: BpmnNode): readonly (readonly Effect[])[] {
+  const { net, has } = view;
+  const host = handler.host as BpmnNode;
+  const effects: Effect[] = [];
+  if (handler.interrupts && isScope(host)) effects.push({ clears: host });
+  if (handler.kind === 'start') {
+    const subprocess = handler.parent as BpmnNode;
+    effects.push({ puts: [net.at('active', subprocess)], passes: [subprocess] });
+    if (handler.interrupts) effects.push({ puts: [net.at('fired', handler)] });
+  } else if (handler.interrupts) {
+    const token = has(net.at('active', host)) ? net.at('active', host) : net.at('lost', host);
+    effects.push(deactivation(view, token));
+  }
+  return departures(view, handler).map((departure) => [...effects, departure]);
+}
+
+/** An event subprocess does not start while it runs, or after one of its scope has interrupted. */
+function canFire({ net, has }: View, handler: BpmnNode): boolean {
+  if (has(net.at('fired', handler))) return false;
+  if (handler.kind === 'boundary') return true;
+  if (has(net.at('active', handler.parent as BpmnNode))) return false;
+  return !(handler.host as BpmnNode).handlers.some(
+    (one) => one.kind === 'start' && one.interrupts && has(net.at('fired', one)),
+  );
+}
+
+/** The handlers of an active node that fire without an event of the file being thrown at them. */
+export function handlerMoves(view: View, token: Place): readonly Move[] {
+  const { net } = view;
+  const host = token.node;
+  return host.handlers.flatMap((handler) => {
+    const { trigger, interrupts, name } = handler;
+    if (!canFire(view, handler)) return [];
+    if (isScope(host) && (trigger === 'error' || trigger === 'cancel')) return [];
+    if (isScope(host) && trigger === 'escalation' && (net.isThrown(handler) || !containsTask(host)))
+      return [];
+    const label =
+      trigger === 'error'
+        ? `${host.name} fails, and ${name} catches the error`
+        : `${name} ${interrupts ? `interrupts ${host.name}` : 'occurs'}`;
+    return receipts(view, handler, 'optional').flatMap(({ nature, effect }) => {
+      // A non-interrupting timer or outside event fires once in each activation.
+      const once = interrupts || effect.takes !== undefined ? [] : [net.at('fired', handler)];
+      return firings(view, handler).map((effects) =>
+        moveOf(token, label, nature, effect, { puts: once, passes: [host] }, ...effects),
+      );
+    });
+  });
+}
+
+/** An intermediate throw event or an end event. */
+export function throwMoves(view: View, token: Place): readonly Move[] {
+  const { net } = view;
+  const event = token.node;
+  const { name, trigger } = event;
+  const scope = event.parent as BpmnNode;
+  const move = (label: string, ...effects: readonly Effect[]): Move =>
+    moveOf(token, `${name} ${label}`, 'certain', ...effects);
+  const ending: Effect = { puts: event.sends.map(net.on), passes: [event, ...event.sends] };
+  const onwards = departures(view, event).map((one) => [{ takes: [token] }, one]);
+  const handler = catcherOf(event);
+  switch (trigger) {
+    case 'terminate':
+      return [move(`terminates ${terminated(scope).name}`, ending, { clears: terminated(scope) })];
+    case 'compensate':
+      return (
+        compensationMoves(view, token) ?? onwards.map((all) => move('has compensated', ...all))
+      );
+    case 'escalation':
+      if (handler === undefined || !canFire(view, handler)) break;
+      return firings(view, handler).flatMap((effects) =>
+        (handler.interrupts ? [[ending]] : onwards).map((own) =>
+          move(`escalates to ${handler.name}`, ...own, ...effects),
+        ),
+      );
+    case 'cancel':
+    case 'error': {
+      if (trigger === 'cancel') {
+        // A transaction stops its other branches and compensates what it has completed, before it is left (13.5.5).
+        const cancelled = handler?.host ?? scope;
+        const stopped = net.at('fired', event);
+        if (!view.has(stopped))
+          return [
+            move(`cancels ${cancelled.name}`, {
+              clears: scope,
+              puts: [token, stopped],
+              passes: [event],
+            }),
+          ];
+        const compensating = compensationMoves(view, token);
+        if (compensating !== undefined) return compensating;
+      }
+      const what =
+        trigger === 'cancel'
+          ? 'the cancellation'
+          : `the error${event.code === undefined ? '' : ` ${event.code}`}`;
+      if (handler !== undefined)
+        return firings(view, handler).map((effects) =>
+          move(`throws ${what}, and ${handler.name} catches it`, ending, ...effects),
+        );
+      const process = processOf(event);
+      const failure = {
+        clears: process,
+        takes: [net.at('active', process)],
+        puts: [net.at('failed', event)],
+      };
+      return [move(`throws ${what}, and ${process.name} fails`, ending, failure)];
+    }
+  }
+  const verb =
+    event.sends.length > 0
+      ? `sends its ${trigger === 'signal' ? 'signal' : 'message'}`
+      : 'is passed';
+  return onwards.map((effects) =>
+    move(event.kind === 'end' && event.sends.length === 0 ? 'ends its branch' : verb, ...effects),
+  );
+}
+
+/** An event subprocess runs in the context of its parent, so a terminate event in it ends the parent. */
+export const terminated = (scope: BpmnNode): BpmnNode =>
+  scope.isEventSubprocess ? (scope.parent as BpmnNode) : scope;

@@ -1,0 +1,110 @@
+/** Builds the graph of reachable markings, breadth first. */
+import { bottomComponents } from './components.ts';
+import { type Move, markingAfter, type View, viewOf } from './move.ts';
+import { allMoves } from './moves.ts';
+import type { Marking, Net } from './net.ts';
+import { reducer } from './reduction.ts';
+
+export interface State {
+  readonly marking: Marking;
+  readonly parent: State | undefined;
+  /** The states after its moves. Losses and failures are left out: neither is a way out of a loop. */
+  next: readonly State[];
+  /** Whether all its moves were taken, and not only those of one token. */
+  isFull: boolean;
+}
+
+export interface Visitor {
+  /** Called once for each state. `isQuiet`: only events from outside can happen. `isStuck`: none is awaited either. */
+  readonly state: (state: State, view: View, rest: { isQuiet: boolean; isStuck: boolean }) => void;
+  readonly move: (move: Move) => void;
+  /** Called every few thousand states; false ends the search. */
+  readonly goesOn: (states: number) => boolean;
+}
+
+export interface Exploration {
+  readonly distinct: number;
+  readonly isComplete: boolean;
+  /** Whether a move was left out because a place was at its capacity. */
+  readonly isBounded: boolean;
+  /** Cycles of states that no move leaves. */
+  readonly traps: readonly (readonly State[])[];
+}
+
+/** The entries of all markings together. It bounds the memory where markings are long. */
+const maxEntries = 20_000_000;
+
+export function explore(
+  net: Net,
+  visitor: Visitor,
+  maxStates: number,
+  isReduced = true,
+): Exploration {
+  const independentMoves = reducer(net);
+  const states: State[] = [];
+  const known = new Map<string, State>();
+  let entries = 0;
+  let isBounded = false;
+  const stateOf = (marking: Marking, parent: State | undefined): State => {
+    const key = marking.join();
+    const found = known.get(key);
+    if (found !== undefined) return found;
+    const state = { marking, parent, next: [], isFull: false };
+    known.set(key, state);
+    states.push(state);
+    entries += marking.length;
+    return state;
+  };
+  const expand = (state: State, mayReduce: boolean, isNew: boolean): void => {
+    const view = viewOf(net, state.marking);
+    const after = new Map<Move, Marking | undefined>();
+    const fits = (move: Move): boolean => {
+      if (!after.has(move)) after.set(move, markingAfter(view, move));
+      return after.get(move) !== undefined;
+    };
+    const reduced = mayReduce ? independentMoves(view, fits) : undefined;
+    const moves = reduced ?? allMoves(view);
+    const isQuiet = !moves.some(({ nature }) => nature === 'certain') && reduced === undefined;
+    const isStuck = isQuiet && !moves.some(({ nature }) => nature === 'awaited');
+    if (isNew) visitor.state(state, view, { isQuiet, isStuck });
+    state.isFull = reduced === undefined;
+    // What follows a wait that has lasted for ever was also reached without it.
+    if (isQuiet && view.places.some(({ kind }) => kind === 'lost')) return;
+    state.next = moves.flatMap((move) => {
+      isBounded ||= !fits(move);
+      if (!fits(move)) return [];
+      visitor.move(move);
+      const next = stateOf(after.get(move) as Marking, state);
+      return move.nature === 'loss' || move.nature === 'failure' ? [] : [next];
+    });
+  };
+  stateOf(net.initial, undefined);
+  for (let position = 0; ; ) {
+    for (; position < states.length; position++) {
+      const isSpent = position >= maxStates || entries > maxEntries;
+      if (isSpent || (position % 4096 === 4095 && !visitor.goesOn(position)))
+        return { distinct: position, isComplete: false, isBounded, traps: [] };
+      expand(states[position] as State, isReduced, true);
+    }
+    // A token that loops alone must not keep the others from moving.
+    const traps = bottomComponents(states);
+    const reduced = traps.filter((trap) => !trap.some(({ isFull }) => isFull));
+    if (reduced.length === 0)
+      return { distinct: states.length, isComplete: true, isBounded, traps };
+    for (const [first] of reduced) expand(first as State, false, false);
+  }
+}
+
+/** The moves from the initial marking to a state. */
+export function pathTo(net: Net, last: State): readonly Move[] {
+  const moves: Move[] = [];
+  for (let state = last; state.parent !== undefined; state = state.parent)
+    moves.push(moveBetween(net, state.parent, state));
+  return moves.reverse();
+}
+
+export function moveBetween(net: Net, from: State, to: State): Move {
+  const view = viewOf(net, from.marking);
+  const key = to.marking.join();
+  return allMoves(view).find((move) => markingAfter(view, move)?.join() === key) as Move;
+}

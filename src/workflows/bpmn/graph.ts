@@ -1,0 +1,195 @@
+/** A BPMN file as a graph. Processes, activities, gateways and events are all nodes. */
+import type { SourceLocation } from '../../findings/finding.ts';
+import type { Diagram } from './diagram.ts';
+
+type NodeKind =
+  | 'process'
+  /** Expanded, with a flow of its own. Transactions and event subprocesses are subprocesses, too. */
+  | 'subprocess'
+  /** Any activity whose inside is not in the graph. */
+  | 'task'
+  | 'start'
+  | 'end'
+  | 'throw'
+  /** An intermediate catch event or a receive task. */
+  | 'catch'
+  | 'boundary'
+  | 'exclusive'
+  | 'inclusive'
+  | 'parallel'
+  | 'event gateway';
+
+export type Trigger =
+  | 'none'
+  | 'message'
+  | 'signal'
+  | 'timer'
+  | 'conditional'
+  | 'error'
+  | 'escalation'
+  | 'cancel'
+  | 'compensate'
+  | 'link'
+  | 'terminate';
+
+export interface BpmnNode {
+  readonly id: string;
+  /** As in the diagram; an element without a name of its own is named by its position. */
+  name: string;
+  readonly kind: NodeKind;
+  /** The element's type in the file, such as `ServiceTask`. */
+  readonly type: string;
+  readonly location: SourceLocation;
+  readonly trigger: Trigger;
+  /** The code of an error or escalation, or the name of a message, signal or link. */
+  readonly code: string | undefined;
+  /** Of a boundary event, or the start event of an event subprocess. */
+  readonly interrupts: boolean;
+  readonly isEventSubprocess: boolean;
+  /** A receive task or event-based gateway that starts its process. */
+  readonly isInstantiating: boolean;
+  isForCompensation: boolean;
+  /** Of a process: false if the file says that it is not meant for an engine. */
+  readonly isExecutable: boolean;
+  /** A loop or multi-instance activity, or a multi-instance pool. */
+  isRepeated: boolean;
+  /** The process or subprocess that contains it. */
+  readonly parent: BpmnNode | undefined;
+  readonly children: BpmnNode[];
+  readonly incoming: Flow[];
+  readonly outgoing: Flow[];
+  /** The boundary events of an activity, and the start events of the event subprocesses of a scope. */
+  readonly handlers: BpmnNode[];
+  /** The node among whose `handlers` it is. */
+  host?: BpmnNode;
+  /** The activity or event subprocess that compensates it. */
+  compensation?: BpmnNode;
+  /** The activity that a compensation event names. */
+  compensates?: BpmnNode;
+  readonly sends: Channel[];
+  readonly receives: Channel[];
+  /** Whether a participant that the file does not model sends to it. */
+  hasOutsideSender: boolean;
+  /** Of a receiver that neither a message flow nor a name connects: the senders in the file that are as unconnected. */
+  possibleSenders?: readonly BpmnNode[];
+}
+
+/** A sequence flow, or the jump between two link events. */
+export interface Flow {
+  readonly id: string;
+  readonly source: BpmnNode;
+  readonly target: BpmnNode;
+  /** The text of its condition, which may be empty. */
+  readonly condition: string | undefined;
+  readonly isDefault: boolean;
+}
+
+/** A message flow, or a throw and a catch event that name the same message or signal. */
+export interface Channel {
+  readonly id: string;
+  readonly source: BpmnNode;
+  readonly target: BpmnNode;
+  readonly isDrawn: boolean;
+}
+
+/** The processes of a file. Pass it to `bpmnFindings` or `bpmnModel`. */
+export interface BpmnProcess {
+  readonly processes: readonly BpmnNode[];
+  /** All nodes inside the processes, by id. */
+  readonly nodes: ReadonlyMap<string, BpmnNode>;
+  readonly diagrams: readonly Diagram[];
+}
+
+/** The scopes around a node, the innermost first. */
+export function ancestorsOf(node: BpmnNode): readonly BpmnNode[] {
+  const found: BpmnNode[] = [];
+  for (let scope = node.parent; scope !== undefined; scope = scope.parent) found.push(scope);
+  return found;
+}
+
+export const processOf = (node: BpmnNode): BpmnNode => ancestorsOf(node).at(-1) ?? node;
+
+export const descendantsOf = (scope: BpmnNode): readonly BpmnNode[] =>
+  scope.children.flatMap((child) => [child, ...descendantsOf(child)]);
+
+export function isInside(node: BpmnNode, scope: BpmnNode): boolean {
+  for (let around = node.parent; around !== undefined; around = around.parent)
+    if (around === scope) return true;
+  return false;
+}
+
+export const isScope = ({ kind }: BpmnNode): boolean => kind === 'process' || kind === 'subprocess';
+
+/** Whether it synchronises several flows. */
+export const isJoin = ({ kind, incoming }: BpmnNode): boolean =>
+  (kind === 'parallel' || kind === 'inclusive') && incoming.length > 1;
+
+/** Whether it passes on each token of several flows by itself. Any number of tokens may reach an end event. */
+export const isMerge = (node: BpmnNode): boolean =>
+  node.incoming.length > 1 && !isJoin(node) && node.kind !== 'end';
+
+/** The flows on which a token can leave a node, those of its boundary events included. */
+export const exitsOf = (node: BpmnNode): readonly Flow[] =>
+  node.handlers.length === 0
+    ? node.outgoing
+    : [node, ...node.handlers.filter(({ kind }) => kind === 'boundary')].flatMap(
+        ({ outgoing }) => outgoing,
+      );
+
+/** These nodes and those that sequence flows lead to from them, the nearest first, without passing `barrier`. */
+export function downstreamOf(
+  nodes: readonly BpmnNode[],
+  barrier?: BpmnNode,
+): ReadonlySet<BpmnNode> {
+  const found = new Set(nodes);
+  for (const node of found)
+    if (node !== barrier) for (const { target } of exitsOf(node)) found.add(target);
+  return found;
+}
+
+/** Whether a node is one that a sequence flow must lead to, and none does. */
+export const lacksIncoming = (node: BpmnNode): boolean =>
+  node.incoming.length === 0 &&
+  node.kind !== 'start' &&
+  node.kind !== 'boundary' &&
+  !node.isEventSubprocess &&
+  !node.isForCompensation;
+
+/** Whether what a catching event waits for can come from outside the file. */
+export const isExternal = (event: BpmnNode): boolean =>
+  event.trigger !== 'timer' && (event.receives.length === 0 || event.hasOutsideSender);
+
+/** The events for which a catch event, a receive task or an event-based gateway waits. */
+export const awaitedBy = (node: BpmnNode): readonly BpmnNode[] =>
+  node.kind === 'event gateway'
+    ? node.outgoing.map(({ target }) => target)
+    : node.kind === 'catch'
+      ? [node]
+      : [];
+
+/**
+ * The handlers that an error or escalation from a node passes, the nearest first. One from inside an event subprocess
+ * skips the other event subprocesses of the same scope.
+ */
+export function handlersAround(node: BpmnNode, trigger: Trigger): readonly (readonly BpmnNode[])[] {
+  const chain = [node, ...ancestorsOf(node)];
+  return chain.flatMap((scope, index) => {
+    const all = scope.handlers.filter((one) => one.trigger === trigger);
+    const skipsInner = index === 0 || chain[index - 1]?.isEventSubprocess === true;
+    return [
+      skipsInner ? [] : all.filter(({ kind }) => kind === 'start'),
+      all.filter(({ kind }) => kind === 'boundary'),
+    ];
+  });
+}
+
+/** The handler of what an event throws. In each scope, one with the same code precedes one without a code. */
+export function catcherOf(event: BpmnNode): BpmnNode | undefined {
+  for (const handlers of handlersAround(event, event.trigger)) {
+    const found =
+      handlers.find(({ code }) => code === event.code) ??
+      handlers.find(({ code }) => code === undefined);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

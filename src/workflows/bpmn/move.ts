@@ -1,0 +1,147 @@
+/** One step of the token game, and the parts that steps are made of. */
+import { type BpmnNode, type Channel, type Flow, isInside, lacksIncoming } from './graph.ts';
+import { isFlag, isToken, type Marking, type Net, type Place, sendsOnEntry } from './net.ts';
+
+export interface Move {
+  /** A sentence for a counterexample. */
+  readonly label: string;
+  /**
+   * `certain`: happens unless another move disables it. `awaited`: a message from outside for which a token waits.
+   * `optional`: a handler that may never fire. `failure`: a task raises an error to an enclosing scope. `loss`: the
+   * awaited message never comes.
+   */
+  readonly nature: 'certain' | 'awaited' | 'optional' | 'failure' | 'loss';
+  /** The token that moves. */
+  readonly token: Place;
+  readonly takes: readonly Place[];
+  readonly puts: readonly Place[];
+  /** The scope whose tokens it removes. */
+  readonly clears?: BpmnNode;
+  /** The elements that it passes. */
+  readonly passes: readonly (BpmnNode | Flow | Channel)[];
+}
+
+export type Effect = Partial<Pick<Move, 'takes' | 'puts' | 'clears' | 'passes'>> & {
+  /** What the label should add, such as the branch that is taken. */
+  readonly detail?: string;
+};
+
+/** A marking, indexed for the questions that the rules ask. */
+export interface View {
+  readonly net: Net;
+  readonly marking: Marking;
+  readonly places: readonly Place[];
+  readonly has: (place: Place) => boolean;
+  /** The tokens directly inside a scope. */
+  readonly tokensIn: (scope: BpmnNode | undefined) => readonly Place[];
+}
+
+export function viewOf(net: Net, marking: Marking): View {
+  const places = marking.map((index) => net.places[index] as Place);
+  const present = new Set(places);
+  const byScope = new Map<BpmnNode | undefined, Place[]>();
+  for (const place of places) {
+    if (!isToken(place)) continue;
+    const others = byScope.get(place.node.parent);
+    if (others === undefined) byScope.set(place.node.parent, [place]);
+    else others.push(place);
+  }
+  return {
+    net,
+    marking,
+    places,
+    has: (place) => present.has(place),
+    tokensIn: (scope) => byScope.get(scope) ?? [],
+  };
+}
+
+export function moveOf(
+  token: Place,
+  label: string,
+  nature: Move['nature'],
+  ...effects: readonly Effect[]
+): Move {
+  const clears = effects.find((one) => one.clears !== undefined)?.clears;
+  return {
+    label: label + effects.map(({ detail = '' }) => detail).join(''),
+    nature,
+    token,
+    takes: effects.flatMap(({ takes = [] }) => takes),
+    puts: effects.flatMap(({ puts = [] }) => puts),
+    ...(clears && { clears }),
+    passes: effects.flatMap(({ passes = [] }) => passes),
+  };
+}
+
+/** The most tokens on a flow, and messages on a channel. It keeps the number of states finite. */
+export const capacity = 2;
+
+/** The marking after a move; undefined if a place would exceed its capacity. */
+export function markingAfter({ net, places }: View, move: Move): Marking | undefined {
+  const { takes, puts, clears } = move;
+  const left = places.filter(
+    (place) =>
+      clears === undefined ||
+      !(isToken(place) || place.kind === 'fired') ||
+      !isInside(place.node, clears),
+  );
+  for (const place of takes) {
+    const position = left.indexOf(place);
+    if (position >= 0) left.splice(position, 1);
+  }
+  const next = left.map(({ index }) => index);
+  for (const { index } of puts)
+    if (!isFlag(net.places[index] as Place) || !next.includes(index)) next.push(index);
+  next.sort((a, b) => a - b);
+  return next.some((index, position) => next[position + capacity] === index) ? undefined : next;
+}
+
+/** The ways in which a token leaves a node on its outgoing flows. */
+export function departures({ net }: View, node: BpmnNode): readonly Effect[] {
+  const { choices } = net.branching(node);
+  const sends = sendsOnEntry(node) ? [] : node.sends;
+  const done = net.isCompensable(node) && node.parent !== undefined ? [net.at('done', node)] : [];
+  return choices.map((flows) => ({
+    puts: [...flows.map(net.on), ...sends.map(net.on), ...done],
+    passes: [node, ...flows, ...sends],
+    detail: choices.length > 1 ? ` and continues with ${targetsOf(flows)}` : '',
+  }));
+}
+
+export function targetsOf(flows: readonly Flow[]): string {
+  const names = flows.map(({ target }) => target.name);
+  return names.length > 4 ? `${names.length} branches` : names.join(' and ');
+}
+
+/** Removes the token of an activity, and lets its handlers fire again the next time. */
+export const deactivation = ({ net, has }: View, token: Place): Effect => ({
+  takes: [token, ...token.node.handlers.map((one) => net.at('fired', one)).filter(has)],
+});
+
+/** The start events of a scope; a receive task or the events of a gateway can stand for them. */
+export const startsOf = (scope: BpmnNode): readonly BpmnNode[] =>
+  scope.children.flatMap((one) => {
+    if (one.kind === 'start') return [one];
+    if (!one.isInstantiating || one.incoming.length > 0) return [];
+    return one.kind === 'event gateway' ? one.outgoing.map(({ target }) => target) : [one];
+  });
+
+/** Without a start event, every node without an incoming flow gets a token (13.3.4). */
+export function implicitStart(view: View, scope: BpmnNode): readonly Effect[] {
+  return scope.children.filter(lacksIncoming).map((node) => {
+    const sends = sendsOnEntry(node) ? node.sends : [];
+    const [inner = []] = node.kind === 'subprocess' ? entries(view, node) : [];
+    const effects = [{ puts: [view.net.at('active', node), ...sends.map(view.net.on)] }, ...inner];
+    return {
+      puts: effects.flatMap(({ puts = [] }) => puts),
+      passes: inner.flatMap(({ passes = [] }) => passes),
+    };
+  });
+}
+
+/** The ways in which tokens appear inside a subprocess that is entered. */
+export function entries(view: View, scope: BpmnNode): readonly (readonly Effect[])[] {
+  const starts = startsOf(scope);
+  if (starts.length === 0) return [implicitStart(view, scope)];
+  return starts.flatMap((start) => departures(view, start).map((one) => [one]));
+}

@@ -1,0 +1,212 @@
+/** The token semantics of BPMN 2.0.2, chapter 13: the moves of one token in a marking. */
+import { firings, handlerMoves, receipts, throwMoves } from './events.ts';
+import {
+  awaitedBy,
+  type BpmnNode,
+  type Flow,
+  isExternal,
+  isInside,
+  isJoin,
+  isScope,
+} from './graph.ts';
+import {
+  deactivation,
+  departures,
+  type Effect,
+  entries,
+  implicitStart,
+  type Move,
+  moveOf,
+  startsOf,
+  targetsOf,
+  type View,
+} from './move.ts';
+import { hasTimeout, isFlag, type Place, sendsOnEntry } from './net.ts';
+
+export const allMoves = (view: View): readonly Move[] =>
+  [...new Set(view.places)].flatMap((token) => movesOf(view, token));
+
+export function movesOf(view: View, token: Place): readonly Move[] {
+  const { kind, node } = token;
+  if (kind === 'ready') return startMoves(view, token);
+  if (kind === 'message') return startByMessage(view, token);
+  if (kind === 'flow') return isJoin(node) ? joinMoves(view, token) : entryMoves(view, token);
+  if (isFlag(token)) return [];
+  return [...ownMoves(view, token), ...handlerMoves(view, token)];
+}
+
+function ownMoves(view: View, token: Place): readonly Move[] {
+  const { node } = token;
+  const leave = (label: string): readonly Move[] =>
+    departures(view, node).map((one) =>
+      moveOf(token, label, 'certain', deactivation(view, token), one),
+    );
+  switch (node.kind) {
+    case 'process':
+    case 'subprocess': {
+      if (view.tokensIn(node).length > 0) return [];
+      if (node.kind === 'subprocess') return leave(`${node.name} completes`);
+      const flags = view.places.filter((place) => isFlag(place) && isInside(place.node, node));
+      return [moveOf(token, `${node.name} completes`, 'certain', { takes: [token, ...flags] })];
+    }
+    case 'task':
+      return [
+        ...leave(`${node.name} succeeds`),
+        ...view.net
+          .failures(node)
+          .flatMap((handler) =>
+            firings(view, handler).map((effects) =>
+              moveOf(
+                token,
+                `${node.name} fails, and ${handler.name} catches the error`,
+                'failure',
+                { passes: [node] },
+                ...effects,
+              ),
+            ),
+          ),
+      ];
+    case 'catch':
+    case 'event gateway':
+      return isPassive(node) ? leave(`${node.name} is passed`) : waitMoves(view, token);
+    case 'throw':
+    case 'end':
+      return throwMoves(view, token);
+    default:
+      return gatewayMoves(view, token, { takes: [token] });
+  }
+}
+
+/** A link, or an event that names nothing to wait for. */
+export const isPassive = (node: BpmnNode): boolean =>
+  node.kind === 'event gateway'
+    ? node.outgoing.length === 0
+    : node.trigger === 'link' ||
+      (node.trigger === 'none' && node.receives.length === 0 && !node.hasOutsideSender);
+
+/** Each start event begins an instance of its own (13.5.1). One instance of each process is followed at a time. */
+function startMoves(view: View, token: Place): readonly Move[] {
+  const { net } = view;
+  const process = token.node;
+  const begin: Effect = { takes: [token], puts: [net.at('active', process)] };
+  const starts = startsOf(process);
+  if (starts.length === 0)
+    return [
+      moveOf(token, `${process.name} starts`, 'certain', begin, ...implicitStart(view, process)),
+    ];
+  const startsAlone = (one: BpmnNode): boolean => one.trigger === 'timer' || isExternal(one);
+  // Processes that only start each other must have been started from outside.
+  const isClosed = net.processes.every((one) => {
+    const own = startsOf(one);
+    return own.length > 0 && !own.some(startsAlone);
+  });
+  const own = starts.filter(
+    (one) => startsAlone(one) || (isClosed && process === net.processes[0]),
+  );
+  const moves = own.flatMap((start) =>
+    departures(view, start).map((one) => moveOf(token, startLabel(start), 'certain', begin, one)),
+  );
+  if (starts.some(({ receives }) => receives.length > 0) && !(isClosed && own.length > 0))
+    moves.push(moveOf(token, `${process.name} is idle`, 'certain', { takes: [token] }));
+  return moves;
+}
+
+const startLabel = ({ name, parent }: BpmnNode): string =>
+  `${parent?.name} starts${name === 'the start' ? '' : ` at ${name}`}`;
+
+function startByMessage(view: View, message: Place): readonly Move[] {
+  const { net, has, places } = view;
+  const start = message.node;
+  const process = start.parent as BpmnNode;
+  if (process.kind !== 'process' || !startsOf(process).includes(start)) return [];
+  if (has(net.at('active', process)) || has(net.at('ready', process))) return [];
+  const flags = places.filter((place) => isFlag(place) && isInside(place.node, process));
+  const begin = { takes: [message, ...flags], puts: [net.at('active', process)] };
+  return departures(view, start).map((one) =>
+    moveOf(message, startLabel(start), 'certain', begin, one),
+  );
+}
+
+function entryMoves(view: View, token: Place): readonly Move[] {
+  const { net } = view;
+  const { node } = token;
+  if (node.kind === 'exclusive') return gatewayMoves(view, token, { takes: [token] });
+  const active = net.at('active', node);
+  const sends = sendsOnEntry(node) ? node.sends : [];
+  const enter = { takes: [token], puts: [active, ...sends.map(net.on)], passes: sends };
+  if (!isScope(node)) return [moveOf(token, `${node.name} is reached`, 'certain', enter)];
+  // Instances of a subprocess run one after the other, so that their tokens do not mix.
+  if (view.has(active)) return [];
+  return entries(view, node).map((effects) =>
+    moveOf(token, `${node.name} begins`, 'certain', enter, { passes: [node] }, ...effects),
+  );
+}
+
+/** The incoming flows of a join for which it still waits (13.4.1, 13.4.3). */
+export function missingAt(view: View, join: BpmnNode): readonly Flow[] {
+  const empty = join.incoming.filter((flow) => !view.has(view.net.on(flow)));
+  if (join.kind === 'parallel' || empty.length === 0) return empty;
+  const upstream = view.net.upstream(join);
+  const isEmpty = new Set(empty);
+  // A token that can also reach a flow that has a token belongs to a later activation.
+  return view.tokensIn(join.parent).flatMap(({ node }) => {
+    const reached = upstream.get(node) ?? [];
+    return reached.every((flow) => isEmpty.has(flow)) ? reached : [];
+  });
+}
+
+function joinMoves(view: View, token: Place): readonly Move[] {
+  const { net, has } = view;
+  const { incoming } = token.node;
+  // The move belongs to the first token, so that it is listed once.
+  if (incoming.find((flow) => has(net.on(flow))) !== token.flow) return [];
+  if (missingAt(view, token.node).length > 0) return [];
+  return gatewayMoves(view, token, { takes: incoming.map(net.on).filter(has) });
+}
+
+function gatewayMoves(view: View, token: Place, arrival: Effect): readonly Move[] {
+  const { node } = token;
+  const { choices } = view.net.branching(node);
+  return departures(view, node).map((departure, index) => {
+    const flows = choices[index] ?? [];
+    const verb = choices.length > 1 ? 'chooses' : flows.length > 1 ? 'starts' : undefined;
+    const label = verb === undefined ? 'is passed' : `${verb} ${targetsOf(flows)}`;
+    return moveOf(token, `${node.name} ${label}`, 'certain', arrival, { ...departure, detail: '' });
+  });
+}
+
+/** A catch event, a receive task, or an event-based gateway, at which the first event wins (13.4.4). */
+function waitMoves(view: View, token: Place): readonly Move[] {
+  const { node } = token;
+  const events = awaitedBy(node);
+  const moves = events.flatMap((event) =>
+    receipts(view, event, 'awaited')
+      .filter(({ nature }) => token.kind !== 'lost' || nature === 'certain')
+      .flatMap(({ nature, effect }) =>
+        departures(view, event).map((departure) => {
+          const passes = [node, ...node.outgoing.filter(({ target }) => target === event)];
+          const label = `${event.name} ${event.trigger === 'message' ? 'receives its message' : 'occurs'}`;
+          return moveOf(
+            token,
+            label,
+            nature,
+            deactivation(view, token),
+            { passes },
+            effect,
+            departure,
+          );
+        }),
+      ),
+  );
+  // One lost message at a time finds every unbounded wait, and avoids a state for each set of them.
+  const canBeLost =
+    node.incoming.length > 0 &&
+    events.some(isExternal) &&
+    !events.some(({ trigger }) => trigger === 'timer') &&
+    !hasTimeout(node) &&
+    !view.places.some(({ kind }) => kind === 'lost');
+  if (!canBeLost) return moves;
+  const loss = { takes: [token], puts: [view.net.at('lost', node)], passes: [node] };
+  const what = node.trigger === 'message' ? 'gets no message' : 'gets no event';
+  return [...moves, moveOf(token, `${node.name} ${what}`, 'loss', loss)];
+}

@@ -1,0 +1,183 @@
+/** The places on which tokens lie, and what is known about each node before any token moves. */
+import { type Branching, branchingOf } from './conditions.ts';
+import {
+  ancestorsOf,
+  type BpmnNode,
+  type Channel,
+  catcherOf,
+  descendantsOf,
+  exitsOf,
+  type Flow,
+  handlersAround,
+  isJoin,
+  isMerge,
+  isScope,
+  lacksIncoming,
+} from './graph.ts';
+
+export interface Place {
+  readonly index: number;
+  /**
+   * Tokens: `ready`, a process that has not started; `flow`, on a flow into the node; `active`, in the node; `lost`, in
+   * a node whose message from outside never comes. `message`: sent to the node and not yet received. Flags: `fired`, a
+   * handler that cannot fire again; `done`, completed and not compensated; `failed`, an error that ended its process.
+   */
+  readonly kind: 'ready' | 'flow' | 'active' | 'lost' | 'message' | 'fired' | 'done' | 'failed';
+  readonly node: BpmnNode;
+  readonly flow?: Flow;
+}
+
+/** The indices of the places that hold a token, ascending; a place with two tokens occurs twice. */
+export type Marking = readonly number[];
+
+export const isToken = ({ kind }: Place): boolean =>
+  kind === 'flow' || kind === 'active' || kind === 'lost';
+
+export const isFlag = ({ kind }: Place): boolean =>
+  kind === 'fired' || kind === 'done' || kind === 'failed';
+
+export interface Net {
+  readonly processes: readonly BpmnNode[];
+  readonly nodes: readonly BpmnNode[];
+  readonly places: readonly Place[];
+  readonly initial: Marking;
+  readonly at: (kind: Place['kind'], node: BpmnNode) => Place;
+  /** Where a token on this flow, or a message on this channel, lies. */
+  readonly on: (edge: Flow | Channel) => Place;
+  readonly branching: (node: BpmnNode) => Branching;
+  /** The handlers of enclosing scopes that an error of this task can reach. */
+  readonly failures: (task: BpmnNode) => readonly BpmnNode[];
+  /** Whether an event of the file throws what this handler catches. */
+  readonly isThrown: (handler: BpmnNode) => boolean;
+  /** For an inclusive join: by node, the incoming flows that it leads to without passing the join. */
+  readonly upstream: (join: BpmnNode) => ReadonlyMap<BpmnNode, readonly Flow[]>;
+  /** Whether its completion must be remembered for a compensation. */
+  readonly isCompensable: (node: BpmnNode) => boolean;
+}
+
+export function memoized<T>(compute: (node: BpmnNode) => T): (node: BpmnNode) => T {
+  const known = new Map<BpmnNode, T>();
+  return (node) => {
+    if (!known.has(node)) known.set(node, compute(node));
+    return known.get(node) as T;
+  };
+}
+
+/** A token rests before a node only where that matters: at a join, a merge, or the entry of a scope. */
+const hasEntry = (node: BpmnNode): boolean =>
+  isJoin(node) || isMerge(node) || isScope(node) || sendsOnEntry(node);
+
+/** An activity that waits for a response has sent its request. */
+export const sendsOnEntry = (node: BpmnNode): boolean =>
+  node.sends.length > 0 &&
+  (isScope(node) ||
+    node.type === 'ReceiveTask' ||
+    node.handlers.some(({ receives }) => receives.length > 0));
+
+export function netOf(processes: readonly BpmnNode[]): Net {
+  const nodes = processes.flatMap(inFlowOrder);
+  const places: Place[] = [];
+  const add = (kind: Place['kind'], node: BpmnNode, flow?: Flow): Place => {
+    places.push({ index: places.length, kind, node, ...(flow && { flow }) });
+    return places.at(-1) as Place;
+  };
+  const ofEdge = new Map<Flow | Channel, Place>();
+  const ofNode = new Map<BpmnNode, Partial<Record<Place['kind'], Place>>>();
+  for (const node of nodes) {
+    if (hasEntry(node)) for (const flow of node.incoming) ofEdge.set(flow, add('flow', node, flow));
+    const active = add('active', node);
+    if (!hasEntry(node)) for (const flow of node.incoming) ofEdge.set(flow, active);
+    for (const channel of node.receives) ofEdge.set(channel, add('message', node));
+    ofNode.set(node, { active });
+  }
+  const at = (kind: Place['kind'], node: BpmnNode): Place => {
+    const own = ofNode.get(node) as Partial<Record<Place['kind'], Place>>;
+    own[kind] ??= add(kind, node);
+    return own[kind];
+  };
+  const thrown = new Set(
+    nodes.filter(({ kind }) => kind === 'throw' || kind === 'end').map(catcherOf),
+  );
+  const isCompensable: Net['isCompensable'] = memoized(
+    (node) => node.compensation !== undefined || node.children.some(isCompensable),
+  );
+  return {
+    processes,
+    nodes,
+    places,
+    initial: processes.map((process) => at('ready', process).index),
+    at,
+    on: (edge) => ofEdge.get(edge) as Place,
+    branching: memoized(branchingOf),
+    failures: memoized((task) => failuresOf(task, thrown)),
+    isThrown: (handler) => thrown.has(handler),
+    upstream: memoized(upstreamOf),
+    isCompensable,
+  };
+}
+
+/** A task is assumed to raise the errors that a scope around it handles and no end event throws. */
+function failuresOf(
+  task: BpmnNode,
+  thrown: ReadonlySet<BpmnNode | undefined>,
+): readonly BpmnNode[] {
+  const found: BpmnNode[] = [];
+  const caught = new Set<string | undefined>();
+  for (const handlers of handlersAround(task, 'error')) {
+    for (const handler of handlers)
+      if (handler.host !== task && !caught.has(handler.code))
+        if (handler.code === undefined || !thrown.has(handler)) found.push(handler);
+    for (const { code } of handlers) caught.add(code);
+    if (caught.has(undefined)) break;
+  }
+  return found;
+}
+
+function upstreamOf(join: BpmnNode): ReadonlyMap<BpmnNode, readonly Flow[]> {
+  const found = new Map<BpmnNode, Flow[]>();
+  const owner = ({ source }: Flow): BpmnNode =>
+    source.kind === 'boundary' ? (source.host as BpmnNode) : source;
+  for (const flow of join.incoming) {
+    const seen = new Set([owner(flow)]);
+    for (const node of seen) {
+      if (node === join) continue;
+      found.set(node, [...(found.get(node) ?? []), flow]);
+      for (const before of node.incoming) seen.add(owner(before));
+    }
+  }
+  return found;
+}
+
+/** A scope and its descendants in reverse postorder of the flows, so that the nodes of a branch stay together. */
+function inFlowOrder(scope: BpmnNode): readonly BpmnNode[] {
+  const finished: BpmnNode[] = [];
+  const seen = new Set<BpmnNode>();
+  const roots = scope.children.filter((one) => one.kind === 'start' || lacksIncoming(one));
+  for (const root of [...roots, ...scope.children]) {
+    const stack = [{ node: root, isFinished: false }];
+    for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
+      if (top.isFinished) finished.push(top.node);
+      if (seen.has(top.node)) continue;
+      seen.add(top.node);
+      stack.push({ node: top.node, isFinished: true });
+      for (const { target } of exitsOf(top.node)) stack.push({ node: target, isFinished: false });
+    }
+  }
+  return [...finished.reverse().flatMap((one) => (isScope(one) ? inFlowOrder(one) : [one])), scope];
+}
+
+/** The interrupting timers that end a wait in this node, whatever else happens. */
+export function hasTimeout(node: BpmnNode): boolean {
+  const chain = [node, ...ancestorsOf(node)];
+  return chain.some((scope, index) =>
+    scope.handlers.some(
+      ({ trigger, interrupts, kind }) =>
+        trigger === 'timer' &&
+        interrupts &&
+        (kind === 'boundary' || chain[index - 1]?.isEventSubprocess !== true),
+    ),
+  );
+}
+
+export const containsTask = (scope: BpmnNode): boolean =>
+  descendantsOf(scope).some(({ kind }) => kind === 'task');

@@ -1,0 +1,111 @@
+/** Classifies the elements of a BPMN process. */
+import type { BpmnNode, Trigger } from './graph.ts';
+import { type BpmnXml, type Element, labelOf, typeOf } from './xml.ts';
+
+export const isFlowNode = (element: Element): boolean =>
+  !/^(SequenceFlow|Data(Object|Store)\w*)$/.test(typeOf(element));
+
+const definitionsOf = (element: Element): readonly Element[] => [
+  ...(element.eventDefinitions ?? []),
+  ...(element.eventDefinitionRef ?? []),
+];
+
+export const definitionOf = (element: Element): Element | undefined => definitionsOf(element)[0];
+
+const kinds: Readonly<Record<string, BpmnNode['kind']>> = {
+  Process: 'process',
+  SubProcess: 'subprocess',
+  Transaction: 'subprocess',
+  Task: 'task',
+  ServiceTask: 'task',
+  UserTask: 'task',
+  ManualTask: 'task',
+  ScriptTask: 'task',
+  SendTask: 'task',
+  BusinessRuleTask: 'task',
+  CallActivity: 'task',
+  ReceiveTask: 'catch',
+  StartEvent: 'start',
+  EndEvent: 'end',
+  IntermediateThrowEvent: 'throw',
+  IntermediateCatchEvent: 'catch',
+  BoundaryEvent: 'boundary',
+  ExclusiveGateway: 'exclusive',
+  InclusiveGateway: 'inclusive',
+  ParallelGateway: 'parallel',
+  EventBasedGateway: 'event gateway',
+};
+
+/** Table 10.93 of the specification, by what an event cannot be. */
+const illegalTriggers: Readonly<Partial<Record<BpmnNode['kind'], readonly Trigger[]>>> = {
+  start: ['cancel', 'link', 'terminate'],
+  catch: ['error', 'escalation', 'cancel', 'compensate', 'terminate'],
+  boundary: ['link', 'terminate'],
+  throw: ['timer', 'conditional', 'error', 'cancel', 'terminate'],
+  end: ['timer', 'conditional', 'link'],
+};
+
+/** The node of an element, not yet connected to others. */
+export function nodeOf(element: Element, parent: BpmnNode | undefined, xml: BpmnXml): BpmnNode {
+  const type = typeOf(element);
+  const declared =
+    kinds[type] ??
+    xml.reject(element, `is ${/^[AEIOU]/.test(type) ? 'an' : 'a'} ${type}, which is not supported`);
+  if (definitionsOf(element).length > 1)
+    xml.reject(
+      element,
+      'has several event definitions, which is not supported; use one event for each',
+    );
+  if (element.eventGatewayType === 'Parallel')
+    xml.reject(element, 'is a parallel event-based gateway, which is not supported');
+  const isCollapsed = declared === 'subprocess' && element.flowElements?.some(isFlowNode) !== true;
+  const definition = definitionOf(element);
+  const trigger = (
+    definition === undefined
+      ? type === 'ReceiveTask' || type === 'SendTask'
+        ? 'message'
+        : 'none'
+      : typeOf(definition).replace('EventDefinition', '').toLowerCase()
+  ) as Trigger;
+  if (illegalTriggers[declared]?.includes(trigger) === true)
+    xml.reject(
+      element,
+      `has a ${trigger} event definition, which BPMN forbids in an element of the type ${type}`,
+    );
+  const isCatchingOnce = trigger === 'error' || trigger === 'cancel';
+  const { locate } = xml;
+  return {
+    id: element.id ?? `${parent?.id ?? 'process'}/${parent?.children.length ?? 0}`,
+    name: labelOf(element),
+    kind: isCollapsed ? 'task' : declared,
+    type,
+    location: locate(element),
+    trigger,
+    code: codeOf(definition ?? element) ?? (trigger === 'link' ? labelOf(element) : undefined),
+    interrupts:
+      isCatchingOnce || (element.cancelActivity !== false && element.isInterrupting !== false),
+    isEventSubprocess: element.triggeredByEvent === true,
+    isForCompensation: element.isForCompensation === true,
+    isExecutable: element.isExecutable !== false,
+    isInstantiating: element.instantiate === true,
+    isRepeated: element.loopCharacteristics !== undefined,
+    parent,
+    children: [],
+    incoming: [],
+    outgoing: [],
+    handlers: [],
+    sends: [],
+    receives: [],
+    hasOutsideSender: false,
+  };
+}
+
+function codeOf(definition: Element): string | undefined {
+  const { errorRef, escalationRef, messageRef, signalRef } = definition;
+  if (typeOf(definition) === 'LinkEventDefinition') return labelOf(definition) || undefined;
+  // A handler of an error without a code catches every error (table 10.96).
+  if (errorRef !== undefined) return errorRef.errorCode || undefined;
+  if (escalationRef !== undefined) return escalationRef.escalationCode || undefined;
+  const named = messageRef ?? signalRef;
+  return named && (labelOf(named) || named.id);
+}

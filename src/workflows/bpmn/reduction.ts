@@ -1,0 +1,149 @@
+/**
+ * Partial-order reduction (Valmari's stubborn sets). Where the moves of one token commute with everything that the other
+ * tokens can do, only that token is moved, so independent branches cost the sum of their states and not the product.
+ *
+ * An interruption does not commute with the moves that it cuts off. But a move whose effect stays inside the scope,
+ * followed by the interruption, leaves the same marking as the interruption alone; so such a move is still safe.
+ */
+import {
+  ancestorsOf,
+  awaitedBy,
+  type BpmnNode,
+  descendantsOf,
+  exitsOf,
+  type Flow,
+  isJoin,
+  isMerge,
+  isScope,
+  processOf,
+} from './graph.ts';
+import type { Move, View } from './move.ts';
+import { movesOf } from './moves.ts';
+import { memoized, type Net, type Place } from './net.ts';
+
+/** Returns a function that lists the moves of the first independent token, or undefined if there is none. */
+export function reducer(net: Net) {
+  /** Whether tokens of a process can be removed by a move of another token. */
+  const isInterruptible = memoized((process) =>
+    [process, ...descendantsOf(process)].some(
+      (node) =>
+        (isScope(node) && node.handlers.some(({ interrupts }) => interrupts)) ||
+        (node.kind === 'end' && ['terminate', 'error', 'cancel'].includes(node.trigger)),
+    ),
+  );
+  /** Whether anything that happens while a scope runs outlasts an interruption of it. */
+  const hasLastingEffects = memoized(
+    (scope) =>
+      scope.handlers.some((one) => !one.interrupts && one.kind === 'boundary') ||
+      descendantsOf(scope).some(
+        (node) =>
+          node.sends.length + node.receives.length > 0 ||
+          node.compensation !== undefined ||
+          node.trigger === 'escalation',
+      ),
+  );
+  const inclusiveJoins = memoized((scope) =>
+    scope.children.filter((node) => node.kind === 'inclusive' && isJoin(node)),
+  );
+
+  function commutes(view: View, token: Place, moves: readonly Move[]): boolean {
+    const { node, kind } = token;
+    if (kind === 'ready') return true;
+    if (kind === 'message')
+      return (
+        node.parent?.children.every((one) => one === node || one.kind !== 'start') === true &&
+        node.receives.length === 1
+      );
+    if (kind !== 'flow') {
+      if (isScope(node) && view.tokensIn(node).length > 0) return false;
+      if (
+        node.trigger === 'compensate' ||
+        node.trigger === 'cancel' ||
+        node.trigger === 'escalation'
+      )
+        return false;
+      // A message that is still to come would add a move.
+      const events = [...awaitedBy(node), ...node.handlers];
+      if (events.some(({ receives }) => receives.some((one) => !view.has(net.on(one)))))
+        return false;
+    }
+    for (const move of moves) {
+      const { takes, puts, clears } = move;
+      if (cutsOffOthers(view, move) && hasLastingEffects(clears as BpmnNode)) return false;
+      for (const place of [...takes, ...puts]) {
+        if (place.kind === 'done') return false;
+        if (place.kind === 'message' && isInterruptible(processOf(node))) return false;
+      }
+    }
+    return node.parent === undefined || !meetsOthers(view, token);
+  }
+
+  /** Whether another token can arrive at a merge, or at an inclusive join, whose behaviour this one affects. */
+  function meetsOthers(view: View, token: Place): boolean {
+    const { node } = token;
+    const scope = node.parent as BpmnNode;
+    const tokens = view.tokensIn(scope);
+    if (tokens.length === 1) return false;
+    const meetings = inclusiveJoins(scope).filter(
+      (join) => join === node || (net.upstream(join).get(node)?.length ?? 0) > 1,
+    );
+    if (token.kind === 'flow' && isMerge(node)) meetings.push(node);
+    if (meetings.length === 0) return false;
+    const others = isJoin(node)
+      ? tokens.filter((one) => one.node !== node)
+      : tokens.toSpliced(tokens.indexOf(token), 1);
+    const reached = flowsReachedBy(net, others, node);
+    return meetings.some(({ incoming }) => incoming.some((flow) => reached.has(flow)));
+  }
+
+  return (view: View, fits: (move: Move) => boolean): readonly Move[] | undefined => {
+    // After a loss, the search looks for a state in which only outside events can happen.
+    const isAfterLoss = view.places.some(({ kind }) => kind === 'lost');
+    const advances = (move: Move): boolean =>
+      !cutsOffOthers(view, move) &&
+      (move.nature === 'certain' || (move.nature === 'awaited' && !isAfterLoss));
+    for (const token of view.places) {
+      const moves = movesOf(view, token);
+      if (moves.some(advances) && commutes(view, token, moves) && moves.every(fits)) return moves;
+    }
+    return undefined;
+  };
+}
+
+/** Whether a move removes other tokens, or ends a scope whose handlers could fire first. */
+function cutsOffOthers(view: View, { token, clears }: Move): boolean {
+  if (clears === undefined || clears === token.node) return false;
+  const scopes = ancestorsOf(token.node);
+  return scopes
+    .slice(0, scopes.indexOf(clears) + 1)
+    .some(
+      (scope) =>
+        view.tokensIn(scope).length > 1 ||
+        scope.handlers.some(({ trigger }) => trigger !== 'error'),
+    );
+}
+
+/** A superset of the flows that these tokens can reach while a token in `resting` does not move. */
+function flowsReachedBy(net: Net, tokens: readonly Place[], resting: BpmnNode): ReadonlySet<Flow> {
+  const flows = new Set<Flow>();
+  const passed = new Set<BpmnNode>();
+  const pass = (node: BpmnNode): void => {
+    if (passed.has(node)) return;
+    passed.add(node);
+    for (const flow of exitsOf(node)) flows.add(flow);
+  };
+  for (const { flow, node } of tokens)
+    if (flow === undefined) pass(node);
+    else flows.add(flow);
+  for (const { target } of flows) {
+    const held =
+      isJoin(target) && target.kind === 'inclusive' ? net.upstream(target).get(resting) : undefined;
+    const needed = target.kind === 'parallel' ? target.incoming : (held ?? []);
+    const isOpen =
+      target.kind === 'parallel'
+        ? needed.every((one) => flows.has(one))
+        : needed.length === 0 || needed.some((one) => flows.has(one));
+    if (isOpen) pass(target);
+  }
+  return flows;
+}

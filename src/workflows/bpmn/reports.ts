@@ -1,0 +1,207 @@
+/** The words of each finding in a BPMN process. */
+import { type Finding, findingOf } from '../rules/finding.ts';
+import type { RuleId } from '../rules/rules.ts';
+import { awaitedBy, type BpmnNode, downstreamOf, type Flow, processOf } from './graph.ts';
+import type { Move } from './move.ts';
+
+type Words = Pick<Finding, 'what'> & Partial<Pick<Finding, 'fix' | 'severity'>>;
+
+/** A finding at the first of these nodes, with the moves that lead to it. */
+export function report(
+  rule: RuleId,
+  about: readonly (BpmnNode | undefined)[],
+  words: Words,
+  path: readonly Move[] = [],
+): Finding {
+  const nodes = [...new Set(about.filter((one) => one !== undefined))];
+  return findingOf(rule, {
+    ...words,
+    states: nodes.map(({ name }) => name),
+    ids: nodes.map(({ id }) => id),
+    location: (nodes[0] as BpmnNode).location,
+    story: path
+      .map(({ label }) => label)
+      .filter((label) => !/ is (passed|reached|idle)$/.test(label)),
+    path: [...new Set(path.flatMap(({ passes }) => passes.map(({ id }) => id)))],
+  });
+}
+
+export function listed(nodes: readonly BpmnNode[]): string {
+  const names = [...new Set(nodes.map(({ name }) => name))];
+  const shown = names.length > 4 ? [...names.slice(0, 3), `${names.length - 3} more`] : names;
+  return shown.length > 1 ? `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}` : shown.join('');
+}
+
+export function joinDeadlock(
+  join: BpmnNode,
+  missing: readonly Flow[],
+  choice: BpmnNode | undefined,
+  path: readonly Move[],
+): Finding {
+  const sources = listed(missing.map(({ source }) => source));
+  const cause = choice === undefined ? '' : `, because ${choice.name} took another path`;
+  return report(
+    'deadlock',
+    [join, choice],
+    {
+      what: `the process is stuck at ${join.name}: it waits for a token from ${sources} that never comes${cause}`,
+      fix: 'merge alternative paths with an exclusive gateway, and optional ones with an inclusive gateway; a parallel join needs a token on every incoming flow',
+    },
+    path,
+  );
+}
+
+export function messageDeadlock(
+  waiting: readonly BpmnNode[],
+  choices: readonly BpmnNode[],
+  path: readonly Move[],
+): Finding {
+  const [first] = waiting as [BpmnNode];
+  const channels = awaitedBy(first).flatMap(({ receives }) => receives);
+  const senders = listed(channels.map(({ source }) => source));
+  const isDrawn = channels.some((one) => one.isDrawn);
+  if (choices.length > 0)
+    return report(
+      'deadlock',
+      [...waiting, ...choices],
+      {
+        what: `${listed(waiting)} can wait forever if ${listed(choices)}, which are in different pools, do not decide alike`,
+        fix: 'make sure that they decide on the same data, or receive the alternatives with an event-based gateway',
+        severity: 'note',
+      },
+      path,
+    );
+  const what =
+    waiting.length > 1
+      ? `${listed(waiting)} wait for each other's messages forever`
+      : `${first.name} waits forever: on this path, nothing more comes from ${senders}`;
+  return report(
+    'deadlock',
+    waiting,
+    {
+      what: isDrawn ? what : `${what}, unless a process outside this file sends it`,
+      fix: 'send a message on every path of the sender and receive the alternatives with an event-based gateway, or add a timer',
+      severity: isDrawn ? 'error' : 'warning',
+    },
+    path,
+  );
+}
+
+export function unboundedWait(node: BpmnNode, path: readonly Move[]): Finding {
+  const events = awaitedBy(node);
+  const senders = events.flatMap(({ possibleSenders = [] }) => possibleSenders);
+  if (senders.length > 0)
+    return report('unbounded-wait', [node], {
+      what: `${node.name} has no timeout, and no message flow says whether its message comes from one of ${listed(senders)}`,
+      fix: 'draw a message flow from its sender, or give both the same message',
+      severity: 'note',
+    });
+  const isMessage = events.some(({ trigger }) => trigger === 'message');
+  const cause =
+    events.length > 1
+      ? 'none of its events occurs'
+      : isMessage
+        ? 'its message does not come'
+        : 'its event does not occur';
+  const reminder = node.handlers.find(({ trigger }) => trigger === 'timer');
+  const fix =
+    node.kind === 'event gateway'
+      ? 'add a timer event to the gateway'
+      : node.type === 'ReceiveTask'
+        ? 'attach an interrupting timer boundary event'
+        : 'put an event-based gateway before it, with a timer event as the alternative';
+  return report(
+    'unbounded-wait',
+    [node, ...events],
+    {
+      what: `${node.name} waits forever if ${cause}: ${reminder === undefined ? 'no timer ends the wait' : `${reminder.name} does not interrupt it`}`,
+      fix,
+      // A diagram that only documents a process often leaves timeouts out.
+      severity: processOf(node).isExecutable ? 'error' : 'warning',
+    },
+    path,
+  );
+}
+
+export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move[]): Finding {
+  const after = [...downstreamOf([merge])];
+  const repeated =
+    after.find(({ kind, sends }) => kind === 'task' || kind === 'subprocess' || sends.length > 0) ??
+    after.at(-1) ??
+    merge;
+  const where = repeated === merge ? 'it' : merge.name;
+  return report(
+    'missing-join',
+    [merge, repeated, fork.kind === 'process' ? undefined : fork],
+    {
+      what: `${repeated.name} can happen twice: two branches that begin at ${fork.name} reach ${where} without being joined`,
+      fix:
+        fork.kind === 'parallel' || fork.kind === 'inclusive'
+          ? `join the branches with ${fork.kind === 'parallel' ? 'a parallel' : 'an inclusive'} gateway, or split them with an exclusive one if only one should run`
+          : fork.handlers.some(({ interrupts }) => !interrupts)
+            ? 'give the path of the non-interrupting event its own end event, or make the event interrupting'
+            : 'join the branches with a parallel gateway, or split them with an exclusive one if only one should run',
+    },
+    path,
+  );
+}
+
+export function infiniteLoop(nodes: readonly BpmnNode[], path: readonly Move[]): Finding {
+  const steps = nodes.filter(({ kind }) => kind === 'task' || kind === 'catch');
+  const [first] = nodes as [BpmnNode];
+  const hasEnd = first.parent?.children.some(({ kind }) => kind === 'end') === true;
+  return report(
+    'infinite-loop',
+    nodes,
+    {
+      what: `the process can never end once it is at ${first.name}: every path repeats ${listed(steps.length > 0 ? steps : nodes)}`,
+      fix: 'add an exclusive gateway with a flow that leaves the loop',
+      // A process without an end event may be meant to run forever.
+      severity: hasEnd ? 'error' : 'warning',
+    },
+    path,
+  );
+}
+
+export function uncaughtError(event: BpmnNode, path: readonly Move[]): Finding {
+  const error =
+    event.trigger === 'cancel'
+      ? 'a cancellation'
+      : event.code === undefined
+        ? 'an error'
+        : `the error ${event.code}`;
+  const scope = event.parent as BpmnNode;
+  // At the top level, an error end event is how a process reports a failure to its caller.
+  const isForCaller = (scope.isEventSubprocess ? scope.parent : scope)?.kind === 'process';
+  return report(
+    'uncaught-error',
+    isForCaller ? [event] : [event, scope],
+    isForCaller
+      ? {
+          what: `${event.name} ends the process with ${error}, which only a calling process can catch`,
+          fix: 'catch it on the call activity, or in an event subprocess',
+          severity: 'note',
+        }
+      : {
+          what: `${event.name} throws ${error}, and nothing in the process catches it`,
+          fix: `attach ${event.trigger === 'cancel' ? 'a cancel boundary event' : 'an error boundary event with that code'} to ${scope.name}`,
+          severity: 'error',
+        },
+    path,
+  );
+}
+
+export const missingCompensation = (
+  activities: readonly BpmnNode[],
+  end: BpmnNode,
+  path: readonly Move[],
+): Finding =>
+  report(
+    'missing-compensation',
+    [...activities, end],
+    {
+      what: `the process fails at ${end.name} without compensating ${listed(activities)}: ${listed(activities.map(({ compensation }) => compensation as BpmnNode))} would undo ${activities.length > 1 ? 'them' : 'it'}`,
+      fix: `throw a compensation event before ${end.name}`,
+    },
+    path,
+  );

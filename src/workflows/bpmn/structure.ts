@@ -1,0 +1,128 @@
+/** Findings about elements that are not connected, or that no execution has reached. */
+import type { Finding } from '../rules/finding.ts';
+import { type BpmnNode, downstreamOf, isJoin, lacksIncoming } from './graph.ts';
+import { startsOf } from './move.ts';
+import type { Net } from './net.ts';
+import { listed, report } from './reports.ts';
+
+/** What the diagram alone shows. */
+export function structureFindings(net: Net): readonly Finding[] {
+  const handlers = new Set(net.nodes.map(({ compensation }) => compensation));
+  const hasStart = new Set(net.nodes.filter((scope) => startsOf(scope).length > 0));
+  return net.nodes.flatMap((node): readonly Finding[] => {
+    const { name, parent, host, trigger, kind, outgoing } = node;
+    const disconnected = (what: string, fix: string, isHarmless = false) => [
+      report('disconnected', [node, host], {
+        what,
+        fix,
+        severity: isHarmless ? 'warning' : 'error',
+      }),
+    ];
+    if (
+      lacksIncoming(node) &&
+      !node.isInstantiating &&
+      parent !== undefined &&
+      hasStart.has(parent)
+    )
+      return disconnected(
+        trigger === 'link'
+          ? `no link event jumps to ${name}, so it is never reached`
+          : `${name} has no incoming sequence flow, so no path from a start event reaches it`,
+        'connect it, or remove it',
+        outgoing.length === 0,
+      );
+    if (kind === 'throw' && trigger === 'link' && outgoing.length === 0)
+      return disconnected(
+        `${name} jumps to the link "${node.code}", which no catch event in the same scope has`,
+        'give the throw and the catch event the same link name',
+      );
+    if (node.isForCompensation && !node.isEventSubprocess && !handlers.has(node))
+      return disconnected(
+        `${name} is a compensation handler of no activity, so it never runs`,
+        'associate it with a compensation boundary event',
+      );
+    if (kind === 'boundary' && trigger === 'compensate' && host?.compensation === undefined)
+      return disconnected(
+        `${host?.name} has a compensation event without a handler, so nothing undoes it`,
+        'associate the event with the activity that compensates it',
+      );
+    if (!net.branching(node).canMatchNothing) return [];
+    const what = `${name} has no default flow: if none of its conditions holds, the process stops with an error`;
+    return [
+      report('missing-default', [node], { what, fix: 'mark one outgoing flow as the default' }),
+    ];
+  });
+}
+
+/** The first element of each part that a complete search did not reach, unless another finding explains it. */
+export function unreachedFindings(
+  net: Net,
+  reached: ReadonlySet<unknown>,
+  exposed: ReadonlySet<BpmnNode>,
+  explained: ReadonlySet<string>,
+): readonly Finding[] {
+  const isBlocked = net.nodes.some(({ id }) => explained.has(id));
+  const isEverThrown = net.nodes.some(
+    (node) =>
+      (node.kind === 'throw' || node.kind === 'end') &&
+      ['compensate', 'cancel'].includes(node.trigger) &&
+      reached.has(node),
+  );
+  return net.nodes.flatMap((node): readonly Finding[] => {
+    const { compensation, host, parent } = node;
+    // The last step of a saga needs no compensation, since nothing can fail after it.
+    const isNeeded =
+      node.kind !== 'process' && (isEverThrown ? exposed.has(node) : reached.has(node));
+    if (compensation !== undefined && isNeeded && !reached.has(compensation) && !isBlocked) {
+      const what = `no compensation event ever reaches ${node.name}, so ${compensation.name} never undoes it`;
+      const fix =
+        'throw a compensation event on the paths that fail after it, in its scope or in one that has completed it';
+      return [report('missing-compensation', [node, compensation], { what, fix })];
+    }
+    if (reached.has(node) || node.trigger === 'compensate' || explained.has(node.id)) return [];
+    const isFirst =
+      host !== undefined
+        ? reached.has(host) || host.children.some((one) => reached.has(one))
+        : node.kind === 'start'
+          ? parent?.kind === 'process' && !isBlocked
+          : node.incoming.some(({ source }) => reached.has(source));
+    const isInClosedLoop =
+      !isFirst && node.incoming.length > 0 && isFirstOfClosedLoop(node, reached);
+    if (!(isFirst && !isBlocked) && !isInClosedLoop && !(isFirst && host !== undefined)) return [];
+    const behind = [...downstreamOf([node])].filter((one) => one !== node && !reached.has(one));
+    const never = isJoin(node)
+      ? 'never gets all its tokens'
+      : isInClosedLoop
+        ? 'is in a loop that nothing leads into'
+        : 'never occurs';
+    const so =
+      behind.length === 0
+        ? ''
+        : `, so ${listed(behind)} ${behind.length > 1 ? 'are' : 'is'} never reached`;
+    const isHandler = host !== undefined && node.receives.length === 0;
+    return [
+      report('unreachable', [node, ...behind], {
+        what: `${node.name} ${never}${so}`,
+        ...(isHandler && { fix: 'throw what it catches, with the same code, or remove it' }),
+        severity: isJoin(node) || isInClosedLoop ? 'error' : 'warning',
+      }),
+    ];
+  });
+}
+
+/** Whether it is the first node, in the order of the file, of a cycle that has no entry. */
+function isFirstOfClosedLoop(node: BpmnNode, reached: ReadonlySet<unknown>): boolean {
+  const before = new Set([node]);
+  for (const one of before) {
+    if (reached.has(one) || one.incoming.length === 0 || before.size > 200) return false;
+    for (const { source } of one.incoming)
+      before.add(source.kind === 'boundary' ? (source.host as BpmnNode) : source);
+  }
+  return (
+    (node.parent as BpmnNode).children.find(
+      (one) =>
+        before.has(one) &&
+        [...downstreamOf([one])].filter((other) => before.has(other)).length === before.size,
+    ) === node
+  );
+}

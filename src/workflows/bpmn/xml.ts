@@ -1,0 +1,119 @@
+/** Parses BPMN XML with bpmn-moddle, and adds what that omits: positions, non-ASCII ids, and errors for lost elements. */
+import { BpmnModdle } from 'bpmn-moddle';
+import type { SourceLocation } from '../../findings/finding.ts';
+import { locator } from '../../findings/locator.ts';
+import { UserMistake } from '../../model/data/errors.ts';
+
+type Reference =
+  | 'attachedToRef'
+  | 'sourceRef'
+  | 'targetRef'
+  | 'default'
+  | 'processRef'
+  | 'errorRef'
+  | 'escalationRef'
+  | 'messageRef'
+  | 'signalRef'
+  | 'activityRef'
+  | 'target'
+  | 'bpmnElement'
+  | 'plane'
+  | 'label'
+  | 'conditionExpression'
+  | 'loopCharacteristics'
+  | 'participantMultiplicity';
+
+type List =
+  | 'rootElements'
+  | 'flowElements'
+  | 'artifacts'
+  | 'eventDefinitions'
+  | 'eventDefinitionRef'
+  | 'participants'
+  | 'messageFlows'
+  | 'diagrams'
+  | 'planeElement';
+
+type Flag =
+  | 'cancelActivity'
+  | 'isInterrupting'
+  | 'triggeredByEvent'
+  | 'isForCompensation'
+  | 'instantiate'
+  | 'parallelMultiple'
+  | 'isExecutable';
+
+type Text = 'name' | 'body' | 'text' | 'errorCode' | 'escalationCode' | 'eventGatewayType';
+
+/** An element as the parser returns it, with the fields that are used here. */
+export interface Element
+  extends Readonly<Partial<Record<Reference, Element>>>,
+    Readonly<Partial<Record<List, readonly Element[]>>>,
+    Readonly<Partial<Record<Flag, boolean>>>,
+    Readonly<Partial<Record<Text, string>>> {
+  readonly $type: string;
+  readonly id: string;
+  readonly bounds?: Readonly<Record<'x' | 'y' | 'width' | 'height', number>>;
+  readonly waypoint?: readonly Readonly<Record<'x' | 'y', number>>[];
+}
+
+export interface BpmnXml {
+  readonly root: Element;
+  readonly locate: (element: Element) => SourceLocation;
+  /** Throws a {@link UserMistake} with the line and the name of the element. */
+  readonly reject: (element: Element, reason: string) => never;
+}
+
+export const typeOf = ({ $type }: Element): string => $type.replace(/^\w+:/, '');
+
+export const labelOf = ({ name }: Element): string => name?.replace(/\s+/g, ' ').trim() ?? '';
+
+/** It takes longer to build than a file takes to parse. */
+let moddle: BpmnModdle | undefined;
+
+export async function parseBpmn(original: string, file: string): Promise<BpmnXml> {
+  if (original.trim() === '')
+    throw new UserMistake(`${file} is empty; a BPMN file begins with <definitions>`);
+  const text = withAsciiIds(original);
+  moddle ??= new BpmnModdle();
+  const { rootElement, warnings } = await moddle.fromXML(text).catch((error: Error) => {
+    throw new UserMistake(`${file} is not BPMN: ${parserMessage(error.message)}`);
+  });
+  // The parser drops an element that it cannot read, and only warns.
+  const lost = warnings.find(({ message }) => lostElement.test(message));
+  if (lost !== undefined) throw new UserMistake(`${file}: ${parserMessage(lost.message)}`);
+  const offsets = new Map<string, number>();
+  for (const match of original.matchAll(/<[\w:.-]+\s(?:[^<]*?\s)??id\s*=\s*["']([^"']*)/g))
+    offsets.set(asciiId(match[1] ?? ''), match.index);
+  const at = locator(original, file);
+  const locate = ({ id }: Element): SourceLocation => at(offsets.get(id) ?? 0);
+  return {
+    root: rootElement as Element,
+    locate,
+    reject(element, reason) {
+      const name = labelOf(element) || element.id || typeOf(element);
+      throw new UserMistake(`${file}, line ${locate(element).line}: ${name} ${reason}`);
+    },
+  };
+}
+
+const lostElement =
+  /^unparsable content <(\w+:)?(\w*(task|event|gateway|process|flow|eventDefinition)|callActivity|transaction|participant|collaboration|association|conditionExpression)>/i;
+
+function parserMessage(message: string): string {
+  const [first = ''] = message.split('\n');
+  const [, line] = /line: (\d+)/.exec(message) ?? [];
+  const [, cause] = /nested error: (.*)/.exec(message) ?? [];
+  if (line === undefined || cause === undefined) return first;
+  return `${first.replace(/ detected$/, '').slice(0, 80)} at line ${Number(line) + 1}: ${cause}`;
+}
+
+/** XML allows any letter in an id, and some tools begin ids with a digit; the parser accepts neither. */
+const asciiId = (id: string): string =>
+  id.replace(/^\d|[^\w.:\s-]/gu, (sign) => `_${sign.codePointAt(0)?.toString(16)}_`);
+
+const withAsciiIds = (text: string): string =>
+  text.replace(
+    /(\s(?:id|default|bpmnElement|[a-z]\w*Ref)\s*=\s*["'])([^"'<]*)/g,
+    (_, attribute: string, id: string) => `${attribute}${asciiId(id)}`,
+  );

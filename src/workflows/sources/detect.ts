@@ -1,0 +1,90 @@
+/** Decides by name and content whether a file of a folder is given to the readers, which also read single files. */
+import { parseDocument } from 'yaml';
+import { isBpmn } from '../bpmn/read.ts';
+import { isObject, type Json } from '../data/json.ts';
+import { enclosedDefinitions } from '../definition/enclosing.ts';
+import { hasInlineDefinition, isTerraformSource } from './terraform.ts';
+
+/** `workflow`: it is read, and an error in it fails the command. `skipped`: it only resembles one, and is listed. */
+export type Detection =
+  | { readonly is: 'workflow' | 'other' }
+  | { readonly is: 'skipped'; readonly reason: string };
+
+const codeOrProse =
+  /\.([cm]?[jt]sx?|py|java|kt|scala|go|rs|rb|php|cs|sh|ps1|ipynb|md|mdx|rst|adoc|html?|svg|snap|map|log)$/i;
+
+/** In a template, the definition may be a string with escaped quotes. */
+const keyPattern = (name: string): RegExp => new RegExp(`(^|["'\\s{,])${name}\\\\*["']?\\s*:`);
+const [startAt, states] = [keyPattern('StartAt'), keyPattern('States')];
+const machineResource =
+  /AWS::(Serverless|StepFunctions)::StateMachine|aws_sfn_state_machine|^stepFunctions:/m;
+
+export const isNamedWorkflow = (path: string): boolean =>
+  isBpmn('', path) || /\.(asl|sw)(\.(json|ya?ml))?(\.\w*tpl)?$/i.test(path);
+
+export function detect(text: string, path: string): Detection {
+  if (isNamedWorkflow(path)) return { is: 'workflow' };
+  const hasStates =
+    states.test(text) &&
+    (startAt.test(text) || /Type["']?\s*:\s*["']?(Task|Choice|Pass)\b/.test(text));
+  if (isTerraformSource(path)) {
+    if (hasInlineDefinition(text)) return { is: 'workflow' };
+    return /aws_sfn_state_machine|modules\/step-functions/.test(text)
+      ? { is: 'skipped', reason: 'Terraform source, whose definitions are in other files' }
+      : { is: 'other' };
+  }
+  if (codeOrProse.test(path))
+    return hasStates
+      ? { is: 'skipped', reason: 'code or documentation that contains a definition' }
+      : { is: 'other' };
+  if (isBpmn(text)) return { is: 'workflow' };
+  const isOpen =
+    ['document', 'dsl'].every((key) => keyPattern(key).test(text)) ||
+    ['specVersion', 'states'].every((key) => keyPattern(key).test(text));
+  if (!hasStates && !isOpen && !startAt.test(text) && !machineResource.test(text))
+    return { is: 'other' };
+  const value = dataOf(text);
+  const mention = {
+    is: 'skipped',
+    reason: 'it mentions a workflow, but is neither a definition nor a template',
+  } as const;
+  // What cannot be parsed goes to the reader, which says why.
+  if (value === undefined) return hasStates || isOpen ? { is: 'workflow' } : mention;
+  if (!isObject(value)) return mention;
+  const isDefinition = ['States', 'StartAt', 'specVersion'].some((key) => value[key] !== undefined);
+  if (isDefinition || (isObject(value.document) && value.document.dsl !== undefined))
+    return { is: 'workflow' };
+  const enclosed = enclosedDefinitions(value) ?? [];
+  if (enclosed.length === 0) return mention;
+  if (value.Resources === undefined || enclosed.some(({ definition }) => definition !== undefined))
+    return { is: 'workflow' };
+  const places = enclosed.map(
+    ({ name, elsewhere }) => `the definition of ${name} is in ${elsewhere}`,
+  );
+  return { is: 'skipped', reason: places.join('; ') };
+}
+
+/** The state machines of a template that is read, whose definitions it does not contain. */
+export function definedElsewhere(
+  text: string,
+): readonly { readonly name: string; readonly elsewhere: string }[] {
+  const value = machineResource.test(text) ? dataOf(text) : undefined;
+  return ((isObject(value) && enclosedDefinitions(value)) || []).flatMap(({ name, elsewhere }) =>
+    elsewhere === undefined ? [] : [{ name, elsewhere }],
+  );
+}
+
+function dataOf(text: string): Json | undefined {
+  try {
+    return JSON.parse(text) as Json;
+  } catch {
+    try {
+      const document = parseDocument(text, { uniqueKeys: false, merge: true, logLevel: 'silent' });
+      return document.errors.length > 0
+        ? undefined
+        : (document.toJS({ maxAliasCount: 100 }) as Json);
+    } catch {
+      return undefined;
+    }
+  }
+}

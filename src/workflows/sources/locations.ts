@@ -1,0 +1,96 @@
+/** Finds the line at which a state or task is defined. */
+import { visit as visitJson } from 'jsonc-parser';
+import { isMap, isPair, isScalar, isSeq, parseDocument, visit } from 'yaml';
+import type { SourceLocation } from '../../findings/finding.ts';
+import { locator } from '../../findings/locator.ts';
+
+/** A key that names a state, or a task of the Open Workflow format. */
+interface Key {
+  readonly name: string;
+  readonly offset: number;
+  /** The keys around it, the outermost first. */
+  readonly path: readonly string[];
+}
+
+const taskLists = ['do', 'try', 'branches'];
+
+/** Returns a function that locates a state; `machine` is the name of its state machine in a template. */
+export function stateLocator(text: string, file: string) {
+  const at = locator(text, file);
+  const keys = new Map<string, Key[]>();
+  for (const key of /^\s*\{/.test(text) ? jsonKeys(text) : yamlKeys(text))
+    keys.set(key.name, [...(keys.get(key.name) ?? []), key]);
+  return (state: string | undefined, machine: string | undefined): SourceLocation => {
+    const own = (name: string) =>
+      (keys.get(name) ?? []).filter(({ path }) => machine === undefined || path.includes(machine));
+    // A task whose name occurs twice is named with the tasks around it: `order.charge`.
+    const plain = (state ?? '').replace(/^each event of |( itself|'+)$/g, '');
+    const parts = plain.split('.');
+    const [key] = [
+      ...own(state ?? ''),
+      ...own(plain),
+      ...own(parts.at(-1) as string).filter(({ path }) =>
+        parts.slice(0, -1).every((part) => path.includes(part)),
+      ),
+    ];
+    return at(key?.offset ?? offsetInString(text, state, machine));
+  };
+}
+
+/** Where the definition is a string in the file, its keys are found as text, after the name of the machine. */
+function offsetInString(
+  text: string,
+  state: string | undefined,
+  machine: string | undefined,
+): number {
+  const literal = (name: string): string => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const after = (from: number, pattern: string): number => {
+    const search = new RegExp(pattern, 'g');
+    search.lastIndex = from;
+    return search.exec(text)?.index ?? from;
+  };
+  const start =
+    machine === undefined
+      ? 0
+      : after(0, `(?<![\\w.])${literal(machine)}["']?\\s*(:\\s*(\\{|\\r?\\n)|,\\s*"mode")`);
+  if (state === undefined) return start;
+  return after(
+    after(start, 'States'),
+    `(?<=["'\\s])${literal(state)}\\\\*["']?\\s*:\\s*(\\{|\\r?\\n)`,
+  );
+}
+
+function jsonKeys(text: string): readonly Key[] {
+  const found: Key[] = [];
+  // A bare placeholder is no JSON; a number of the same length keeps the positions.
+  visitJson(
+    text.replace(/\$\{[^{}"]*\}/g, (all, offset: number) =>
+      /[:,[]\s*$/.test(text.slice(Math.max(0, offset - 20), offset)) ? '1'.repeat(all.length) : all,
+    ),
+    {
+      onObjectProperty(name, offset, _length, _line, _column, pathOf) {
+        const path = pathOf();
+        const isTask = typeof path.at(-1) === 'number' && taskLists.includes(String(path.at(-2)));
+        if (path.at(-1) === 'States' || isTask)
+          found.push({ name, offset, path: path.map(String) });
+      },
+    },
+  );
+  return found;
+}
+
+function yamlKeys(text: string): readonly Key[] {
+  const found: Key[] = [];
+  visit(parseDocument(text, { uniqueKeys: false, logLevel: 'silent' }), {
+    Pair(_, { key }, around) {
+      if (!isScalar(key)) return;
+      const path = around.flatMap((one) =>
+        isPair(one) && isScalar(one.key) ? [String(one.key.value)] : [],
+      );
+      const isTask = isSeq(around.at(-2)) && taskLists.includes(path.at(-1) ?? '');
+      if ((path.at(-1) === 'States' && isMap(around.at(-1))) || isTask)
+        found.push({ name: String(key.value), offset: key.range?.[0] ?? 0, path });
+    },
+  });
+  return found;
+}

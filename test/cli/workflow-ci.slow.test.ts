@@ -1,0 +1,295 @@
+// `workflow` as a gate: folders, exit codes, the config file, SARIF, Terraform and locations.
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { stringify } from 'yaml';
+import { main } from '../../src/cli/command.ts';
+import { flows, node, processOf, tasks } from '../workflows/bpmn/xml.ts';
+import { counterpoint, folderWith, words } from './terminal.ts';
+
+const callback = {
+  Type: 'Task',
+  Resource: 'arn:aws:states:::sqs:sendMessage.waitForTaskToken',
+  End: true,
+};
+const hanging = {
+  StartAt: 'Begin',
+  States: { Begin: { Type: 'Pass', Next: 'Approve' }, Approve: callback },
+};
+const json = JSON.stringify(hanging, null, 2);
+const fine = '{"StartAt":"Done","States":{"Done":{"Type":"Succeed"}}}';
+const doubled = processOf(
+  node('parallelGateway', 'fork'),
+  tasks('a', 'b', 'Approve'),
+  flows('s>fork>a>Approve>e', 'fork>b>Approve'),
+);
+const machine = (Properties: object) => ({ Type: 'AWS::StepFunctions::StateMachine', Properties });
+const plan = (values: object): string =>
+  JSON.stringify(
+    {
+      terraform_version: '1.9.0',
+      planned_values: {
+        root_module: {
+          child_modules: [
+            {
+              resources: [
+                {
+                  address: 'module.shop.aws_sfn_state_machine.this',
+                  mode: 'managed',
+                  type: 'aws_sfn_state_machine',
+                  values,
+                },
+              ],
+            },
+          ],
+        },
+      },
+    },
+    null,
+    2,
+  );
+
+function project(files: Readonly<Record<string, string>>) {
+  const folder = folderWith({});
+  onTestFinished(() => folder.remove());
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(folder.file(name)), { recursive: true });
+    writeFileSync(folder.file(name), text);
+  }
+  const run = (line: string, inside = '.') =>
+    counterpoint(['workflow', ...words(line)], { cwd: folder.file(inside) });
+  return {
+    folder,
+    run,
+    data: async (line: string) => JSON.parse((await run(`${line} --json`)).out),
+  };
+}
+
+test.each([
+  ['a.asl', json],
+  ['a.yaml', stringify(hanging)],
+  ['definition', json],
+  [
+    'a.json.tftpl',
+    json.replace(
+      '"End"',
+      `"Parameters": { "Url": "\${lookup(urls, "a")}", "All": \${jsonencode({ a = 1 })} }, "End"`,
+    ),
+  ],
+  ['a.bpmn20.xml', doubled],
+  ['a.xml', doubled],
+  [
+    'open.json',
+    JSON.stringify(
+      {
+        document: { dsl: '1.0.0' },
+        do: [{ first: { set: {} } }, { Approve: { listen: { to: {} } } }],
+      },
+      null,
+      2,
+    ),
+  ],
+  [
+    'template.yaml',
+    stringify({
+      Resources: {
+        Other: machine({
+          Definition: { StartAt: 'Approve', States: { Approve: { Type: 'Succeed' } } },
+        }),
+        Shop: machine({ Definition: hanging }),
+      },
+    }),
+  ],
+  ['string.yaml', stringify({ Resources: { Shop: machine({ DefinitionString: json }) } })],
+  [
+    'cdk.out/Shop.template.json',
+    JSON.stringify(
+      { Resources: { Shop: machine({ DefinitionString: JSON.stringify(hanging) }) } },
+      null,
+      2,
+    ),
+  ],
+  ['plan.json', plan({ definition: JSON.stringify(hanging) })],
+])('%s fails alone and in a folder, at the line of the state', async (name, text) => {
+  const { run, data } = project({ [name]: text, 'fine.asl.json': fine });
+  expect([(await run(name)).code, (await run('.')).code]).toEqual([1, 1]);
+  const [{ findings }] = (await data('.')).workflows;
+  const { file, line } = findings[0].location;
+  const expected = text.split('\n').findLastIndex((one) => /Approve\\?"?:|id="Approve"/.test(one));
+  expect([file, line]).toEqual([name, expected + 1]);
+});
+
+describe('a folder', () => {
+  test('lists what it skips, and that does not fail the command', async () => {
+    const { run, data } = project({
+      'fine.asl.json': fine,
+      'cdk.out/tree.json': JSON.stringify({ tree: { definitionString: json } }),
+      'README.md': json,
+      'main.tf': 'resource "aws_sfn_state_machine" "a" { definition = file("fine.asl.json") }',
+      'node_modules/a.asl.json': json,
+      'sam.yaml': stringify({ Resources: { Shop: machine({ DefinitionUri: 'fine.asl.json' }) } }),
+      'package.json': '{}',
+    });
+    expect((await data('.')).skipped.map(({ file }: { file: string }) => file)).toEqual([
+      'README.md',
+      'cdk.out/tree.json',
+      'main.tf',
+      'node_modules',
+      'sam.yaml',
+    ]);
+    expect(await run('.')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('Skipped: sam.yaml: the definition of Shop is in fine.asl.json'),
+    });
+  });
+
+  test('follows symbolic links, also one that leads back', async () => {
+    const { folder, data } = project({ 'elsewhere/a.json': json, 'here/fine.asl.json': fine });
+    symlinkSync('../elsewhere/a.json', folder.file('here/link.json'));
+    symlinkSync('.', folder.file('here/loop'));
+    symlinkSync('gone', folder.file('here/gone.asl.json'));
+    expect(await data('here')).toMatchObject({
+      workflows: [{ file: 'here/link.json' }, { file: 'here/fine.asl.json' }],
+      refused: [expect.stringContaining('gone.asl.json cannot be read')],
+    });
+  });
+
+  test.each([
+    ['main.tf', 'definition = jsonencode({ StartAt = "A" })', /terraform show -json/],
+    [
+      'a.json.tftpl',
+      json.replace('"End"', '%{ if a }"Comment": "",%{ endif } "End"'),
+      /line 11: .*depends on "%\{ if"/,
+    ],
+    ['plan.json', plan({}), /knows only after apply/],
+    ['broken.json', json.slice(0, -3), /broken.json is neither JSON nor YAML/],
+  ])('exits with 2 if %s cannot be read, as the file alone does', async (name, text, reason) => {
+    const { run } = project({ [name]: text, 'fine.asl.json': fine });
+    expect(await run(name)).toMatchObject({ code: 2, err: expect.stringMatching(reason) });
+    const { code, out } = await run('.');
+    expect([code, out.replace(/\s+/g, ' ')]).toEqual([2, expect.stringMatching(reason)]);
+  });
+});
+
+test('--fail-on sets the least severity that fails', async () => {
+  const { run } = project({
+    'error.json': json,
+    'warning.bpmn': processOf(tasks('stray'), flows('s>e')),
+  });
+  const codes = async (file: string) =>
+    Promise.all(
+      ['never', 'error', 'warning', 'note'].map(
+        async (level) => (await run(`${file} --fail-on ${level}`)).code,
+      ),
+    );
+  expect(await codes('error.json')).toEqual([0, 1, 1, 1]);
+  expect(await codes('warning.bpmn')).toEqual([0, 0, 1, 1]);
+  expect((await run('error.json --fail-on eror')).code).toBe(2);
+});
+
+describe('the config file', () => {
+  const withConfig = (config: object) =>
+    project({
+      'counterpoint.config.json': JSON.stringify(config),
+      'flows/a.json': json,
+      'flows/fine.asl.json': fine,
+    });
+  const reason = 'the manager always answers';
+
+  test.each([
+    [{ suppress: [{ rule: 'unbounded-wait', file: 'flows/*.json', state: 'Approve', reason }] }, 0],
+    [{ suppress: [{ file: '**/a.json', reason }] }, 0],
+    [{ suppress: [{ rule: 'deadlock', reason }] }, 1],
+    [{ suppress: [{ file: 'a.json', reason }] }, 1],
+    [{ suppress: [{ state: 'Begin', reason }] }, 1],
+    [{ severity: { 'unbounded-wait': 'warning' } }, 0],
+    [{ severity: { 'unbounded-wait': 'warning' }, failOn: 'warning' }, 1],
+    [{ exclude: ['flows/a.*'] }, 0],
+  ])('%j gives %i, also from a folder below it', async (config, code) => {
+    const { run } = withConfig(config);
+    expect([(await run('.')).code, (await run('.', 'flows')).code]).toEqual([code, code]);
+  });
+
+  test.each([
+    [{ supress: [] }, /unknown field "supress"; did you mean "suppress"/],
+    [{ suppress: [{ rule: 'deadlok', reason }] }, /did you mean "deadlock"/],
+    [{ suppress: [{ rule: 'deadlock' }] }, /suppress\[0\].reason is missing/],
+    [{ suppress: [{ reason }] }, /limited to a rule, a file or a state/],
+    [{ compensations: { Charge: 1 } }, /compensations.Charge/],
+  ])('%j is rejected', async (config, message) => {
+    expect(await withConfig(config).run('.')).toMatchObject({
+      code: 2,
+      err: expect.stringMatching(message),
+    });
+  });
+
+  test('has its entries named if nothing matches them', async () => {
+    const { out } = await withConfig({
+      idempotent: ['Aprove'],
+      suppress: [{ state: 'Gone', reason }],
+    }).run('.');
+    expect(out).toContain('nothing here matches the task "Aprove", suppress[0]');
+  });
+});
+
+test('SARIF has each finding with its rule and line, suppressed ones, and what was not read', async () => {
+  const config = { suppress: [{ rule: 'missing-join', reason: 'intended' }] };
+  const { folder, run } = project({
+    'my flows/a.json': json,
+    'b.bpmn': doubled,
+    'c.asl': '{',
+    'counterpoint.config.json': JSON.stringify(config),
+  });
+  expect((await run('. --sarif out.sarif')).code).toBe(1);
+  const { version, runs } = JSON.parse(readFileSync(folder.file('out.sarif'), 'utf8'));
+  const [{ results, tool, invocations }] = runs;
+  expect(version).toBe('2.1.0');
+  expect(results).toMatchObject([
+    {
+      ruleId: 'unbounded-wait',
+      level: 'error',
+      locations: [
+        {
+          physicalLocation: {
+            artifactLocation: { uri: 'my%20flows/a.json' },
+            region: { startLine: 8, startColumn: 5 },
+          },
+        },
+      ],
+    },
+    { ruleId: 'missing-join', suppressions: [{ kind: 'external', justification: 'intended' }] },
+  ]);
+  expect(tool.driver.rules[results[0].ruleIndex].id).toBe('unbounded-wait');
+  expect(invocations).toMatchObject([
+    { executionSuccessful: false, toolExecutionNotifications: [{ level: 'error' }] },
+  ]);
+  for (const input of ['b.bpmn', 'counterpoint.config.json'])
+    expect(await run(`. --sarif ${input}`)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('would overwrite'),
+    });
+});
+
+test('what Ctrl-C would print has the findings so far, and never says that nothing was found', async () => {
+  const { folder } = project({ 'a.json': json, 'b.asl.json': fine });
+  const kept: string[] = [];
+  const quiet = () => {};
+  await main(['workflow', '.', '--json'], {
+    out: quiet,
+    err: quiet,
+    soFar: (text) => kept.push(text),
+    readInput: async () => '',
+    cwd: folder.path,
+    width: 100,
+    hasColour: false,
+    isLive: false,
+    calledAs: 'counterpoint',
+    hasThreads: false,
+    onInterrupt: () => quiet,
+  });
+  expect(JSON.parse(kept[0] as string).workflows).toMatchObject([
+    { isComplete: false },
+    { isComplete: false },
+  ]);
+  expect(JSON.parse(kept.at(-1) as string).workflows[0].findings).not.toEqual([]);
+});

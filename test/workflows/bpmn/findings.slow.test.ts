@@ -1,0 +1,288 @@
+// Findings in BPMN. The expected results follow from chapter 13 of BPMN 2.0.2.
+import { readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { check } from '../../../src/index.ts';
+import { bpmnFindings, bpmnModel, readBpmn } from '../../../src/workflows/index.ts';
+import { hasSharedData, sharedPath } from '../../prerequisites.ts';
+import { answerOf, definitions, event, flow, flows, found, node, processOf, tasks } from './xml.ts';
+
+const folder = new URL('cases/', import.meta.url);
+const caseOf = (name: string): string => readFileSync(new URL(`${name}.bpmn`, folder), 'utf8');
+
+/** The other files of the folder are sound. */
+const defects: Readonly<Record<string, readonly string[]>> = {
+  'compensation-never-thrown': [
+    'error missing-compensation: BookRoom',
+    'note uncaught-error: Failed',
+  ],
+  'conditional-flows-joined': ['error deadlock: Join', 'note missing-default: Assess'],
+  'doubled-step-misnamed': ['error missing-join: Ship'],
+  'error-code-differs': ['error uncaught-error: Bad', 'warning unreachable: Caught'],
+  'inclusive-join-and-split': ['error deadlock: Join', 'note missing-default: Both'],
+  'loop-without-exit': ['error infinite-loop: Correct'],
+  'no-default-flow': ['note missing-default: Size'],
+  'reminder-is-no-limit': ['error unbounded-wait: AwaitPayment'],
+  'subprocess-timer-skips-join': ['error deadlock: Join'],
+  'task-without-way-in': ['error disconnected: SendInvoice'],
+  'terminate-in-subprocess': ['error missing-join: Merge'],
+  'two-flows-into-task': ['error missing-join: Ship'],
+  'two-starts-joined': ['error deadlock: Join'],
+};
+
+test.each(readdirSync(folder).map((file) => file.replace('.bpmn', '')))('%s', async (name) => {
+  const expected = defects[name] ?? [];
+  expect(await found(caseOf(name))).toEqual(expected);
+  if (expected.some((one) => /uncaught-error: Bad|disconnected/.test(one))) return;
+  const { verdict } = check(bpmnModel(await readBpmn(caseOf(name), name)));
+  expect(verdict).toBe(expected.some((one) => one.startsWith('error')) ? 'violated' : 'holds');
+});
+
+const diamond = (split: string, join: string): string =>
+  processOf(
+    node(`${split}Gateway`, 'split'),
+    node(`${join}Gateway`, 'join'),
+    tasks('a', 'b', 'c'),
+    flows('s>split>a>join>c>e', 'split>b>join'),
+  );
+
+test.each([
+  ['exclusive', 'exclusive', []],
+  ['exclusive', 'inclusive', []],
+  ['exclusive', 'parallel', ['error deadlock: join']],
+  ['inclusive', 'exclusive', ['error missing-join: join']],
+  ['inclusive', 'inclusive', []],
+  ['inclusive', 'parallel', ['error deadlock: join']],
+  ['parallel', 'exclusive', ['error missing-join: join']],
+  ['parallel', 'inclusive', []],
+  ['parallel', 'parallel', []],
+])('a split that is %s and a join that is %s', async (split, join, expected) => {
+  expect(await found(diamond(split, join))).toEqual(expected);
+});
+
+test('a finding has its line, its cause and a counterexample', async () => {
+  const text = diamond('exclusive', 'parallel');
+  const [finding] = (await answerOf(text)).findings;
+  expect(text.split('\n')[(finding?.location?.line ?? 0) - 1]).toContain('id="join"');
+  expect(finding).toMatchObject({
+    states: ['join', 'split'],
+    story: ['the process starts at s', 'split chooses a', 'a succeeds'],
+  });
+  expect(finding?.path).toEqual(expect.arrayContaining(['split-a', 'a', 'a-join']));
+  expect(finding?.path).not.toContain('b');
+});
+
+test.each([
+  ['ok', '!ok', []],
+  ['n > 5', 'n &lt;= 5', []],
+  ['kind == "a"', 'kind == "b"', ['note missing-default: t']],
+  ['n > 5', 'n &lt; 9', ['error missing-join: c']],
+  ['ok', '!ok or late', ['error missing-join: c', 'note missing-default: t']],
+])('flows out of a task with the conditions %s and %s', async (one, other, expected) => {
+  const text = processOf(
+    tasks('t', 'a', 'b', 'c'),
+    flow('t', 'a', `=${one}`),
+    flow('t', 'b', `=${other}`),
+    flows('s>t', 'a>c>e', 'b>c'),
+  );
+  expect(await found(text)).toEqual(expected);
+});
+
+test('a loop that starts a branch in each round has no missing join', async () => {
+  const gateways = ['again', 'more', 'which', 'merge'].map((id) => node('exclusiveGateway', id));
+  const text = processOf(
+    ...gateways,
+    node('parallelGateway', 'fork'),
+    tasks('a', 'b', 'c'),
+    flows('s>again>fork>more>again', 'more>e', 'fork>which>a>merge>c>e', 'which>b>merge'),
+  );
+  expect(await found(text)).toEqual([]);
+});
+
+describe('a wait for a message from outside', () => {
+  const wait = node('receiveTask', 'wait');
+  const beside = (first: string, last: string) =>
+    processOf(
+      wait,
+      node('parallelGateway', 'fork'),
+      event('intermediateCatchEvent', 'other', first),
+      last,
+      flows('s>fork>wait>e', 'fork>other>stop'),
+    );
+  const terminate = event('endEvent', 'stop', 'terminate');
+
+  test('is ended by a timer in another branch that terminates the process', async () => {
+    expect(await found(beside('timer', terminate))).toEqual([]);
+    expect(await found(beside('timer', node('endEvent', 'stop')))).toEqual([
+      'error unbounded-wait: wait',
+    ]);
+  });
+
+  test('is not ended by another message, which may not come either', async () => {
+    expect(await found(beside('message', terminate))).toContain('error unbounded-wait: wait');
+  });
+
+  test('is a warning in a process that is not executable', async () => {
+    const text = processOf(wait, flows('s>wait>e')).replace(
+      'isExecutable="true"',
+      'isExecutable="false"',
+    );
+    expect(await found(text)).toEqual(['warning unbounded-wait: wait']);
+  });
+});
+
+describe('two pools', () => {
+  const pools = (buyer: string, seller: string, ...messages: readonly string[]): string =>
+    definitions(
+      `<collaboration id="c">${messages.map((one) => flows(one).replaceAll('sequenceFlow', 'messageFlow')).join('')}</collaboration>
+      <process id="buyer">${node('startEvent', 's')}${buyer}</process><process id="seller">${event('startEvent', 'ordered', 'message')}${seller}</process>`,
+    );
+  const buyer = tasks('order') + node('receiveTask', 'wait');
+  const seller =
+    node('exclusiveGateway', 'stock') +
+    tasks('confirm', 'drop') +
+    flows('ordered>stock>confirm', 'stock>drop');
+  const messages = ['order>ordered', 'confirm>wait'];
+
+  test('deadlock if one path of the sender sends nothing', async () => {
+    const text = pools(buyer + flows('s>order>wait'), seller, ...messages);
+    expect(await found(text)).toEqual(['error deadlock: wait']);
+    const alone = bpmnFindings(await readBpmn(text, 'a.bpmn#buyer'));
+    expect(alone.findings.map(({ rule }) => rule)).toEqual(['unbounded-wait']);
+    await expect(readBpmn(text, 'a.bpmn#byer')).rejects.toThrow(
+      /no process "byer"; did you mean "buyer"/,
+    );
+  });
+
+  test('that both decide may decide alike, which is only a note', async () => {
+    const deciding =
+      buyer +
+      node('exclusiveGateway', 'known') +
+      tasks('skip') +
+      flows('s>order>known>wait', 'known>skip');
+    expect(await found(pools(deciding, seller, ...messages))).toEqual(['note deadlock: wait']);
+  });
+
+  test('deadlock if each waits for the other', async () => {
+    const text = pools(
+      buyer + tasks('pay') + flows('s>order>wait>pay'),
+      node('receiveTask', 'paid') + tasks('confirm') + flows('ordered>paid>confirm'),
+      ...messages,
+      'pay>paid',
+    );
+    expect((await answerOf(text)).findings).toMatchObject([
+      { rule: 'deadlock', states: ['wait', 'paid'] },
+    ]);
+  });
+});
+
+describe('compensation', () => {
+  const undone = (id: string): string =>
+    `${tasks(id)}${event('boundaryEvent', `on-${id}`, 'compensate', `attachedToRef="${id}"`)}${node('task', `undo-${id}`, '', 'isForCompensation="true"')}<association id="to-${id}" sourceRef="on-${id}" targetRef="undo-${id}"/>`;
+  const saga = (ofThrow: string): string =>
+    processOf(
+      undone('a'),
+      undone('b'),
+      undone('c'),
+      event('boundaryEvent', 'failed', 'error', 'attachedToRef="c"'),
+      event('intermediateThrowEvent', 'undo', 'compensate', '', ofThrow),
+      event('endEvent', 'fail', 'error'),
+      flows('s>a>b>c>e', 'failed>undo>fail'),
+    );
+
+  test('runs in reverse order, and the last step needs none', async () => {
+    const { findings } = await answerOf(saga(''));
+    expect(findings.map(({ severity }) => severity)).toEqual(['note']);
+    expect(findings[0]?.story.filter((one) => one.includes('compensates'))).toEqual([
+      'undo-b compensates b',
+      'undo-a compensates a',
+    ]);
+  });
+
+  test('of one activity leaves the other', async () => {
+    expect(await found(saga('activityRef="b"'))).toContain('error missing-compensation: a');
+  });
+
+  test('happens before a cancelled transaction is left', async () => {
+    const inside =
+      node('startEvent', 'in') +
+      undone('a') +
+      event('endEvent', 'cancel', 'cancel') +
+      flows('in>a>cancel');
+    const text = processOf(
+      node('transaction', 't', inside),
+      event('boundaryEvent', 'cancelled', 'cancel', 'attachedToRef="t"'),
+      event('endEvent', 'fail', 'error'),
+      flows('s>t', 'cancelled>fail'),
+    ).replace(node('endEvent', 'e'), '');
+    const { findings } = await answerOf(text);
+    expect(findings.map(({ rule }) => rule)).toEqual(['uncaught-error']);
+    expect(findings[0]?.story).toContain('undo-a compensates a');
+  });
+});
+
+describe('size', () => {
+  test('40 parallel branches with choices and waits take states in proportion, and a defect in one is found', async () => {
+    const branch = (i: number): string =>
+      node('exclusiveGateway', `x${i}`) +
+      node(i === 25 ? 'parallelGateway' : 'exclusiveGateway', `m${i}`) +
+      tasks(`a${i}`, `b${i}`) +
+      flows(`fork>x${i}>a${i}>m${i}>join`, `x${i}>b${i}>m${i}`);
+    const all = Array.from({ length: 40 }, (_, i) => branch(i));
+    const answer = await answerOf(
+      processOf(
+        node('parallelGateway', 'fork'),
+        node('parallelGateway', 'join'),
+        ...all,
+        flows('s>fork', 'join>e'),
+      ),
+    );
+    expect(answer).toMatchObject({
+      isComplete: true,
+      findings: [{ rule: 'deadlock', states: ['m25', 'x25'] }],
+    });
+    expect(answer.distinct).toBeLessThan(500);
+  });
+
+  test('a long chain is searched to its end, reports progress, and can be stopped', async () => {
+    const ids = Array.from({ length: 5000 }, (_, i) => `t${i}`);
+    const process = await readBpmn(
+      processOf(tasks(...ids), flows('s>t0', ...ids.map((id, i) => `${id}>${ids[i + 1] ?? 'e'}`))),
+      'a.bpmn',
+    );
+    expect(bpmnFindings(process)).toMatchObject({ findings: [], isComplete: true });
+    const stop = new AbortController();
+    const stopped = bpmnFindings(process, { onProgress: () => stop.abort(), signal: stop.signal });
+    expect(stopped).toMatchObject({ findings: [], isComplete: false });
+    expect(bpmnFindings(process, 10)).toMatchObject({
+      findings: [],
+      isComplete: false,
+      distinct: 10,
+    });
+  });
+});
+
+test.runIf(hasSharedData('workflows/miwg'))(
+  'of the 21 MIWG reference models, only the showcase B.2.0 has errors',
+  async () => {
+    const files = readdirSync(sharedPath('workflows/miwg')).filter((one) => one.endsWith('.bpmn'));
+    expect(files).toHaveLength(21);
+    const errors: string[] = [];
+    for (const file of files)
+      for (const one of await found(readFileSync(sharedPath(`workflows/miwg/${file}`), 'utf8')))
+        if (one.startsWith('error')) errors.push(`${file} ${one}`);
+    // Both gateways join alternatives, and Expanded Sub-Process 3 has no boundary event.
+    expect(errors).toEqual([
+      'B.2.0.bpmn error deadlock: Parallel Gateway 2',
+      'B.2.0.bpmn error deadlock: Parallel Gateway 7',
+      'B.2.0.bpmn error uncaught-error: End Event 13 Error',
+    ]);
+  },
+);
+
+test.runIf(hasSharedData('workflows/public'))('a trip saga cancels what was booked', async () => {
+  const { findings, undoing, isComplete } = await answerOf(
+    readFileSync(sharedPath('workflows/public/10-trip-saga.bpmn'), 'utf8'),
+  );
+  expect([findings, isComplete]).toEqual([[], true]);
+  expect([...undoing.values()]).toEqual(['CancelCar', 'CancelHotel', 'CancelFlight']);
+});

@@ -1,0 +1,48 @@
+/** Writes BPMN for tests. */
+import { bpmnFindings, readBpmn } from '../../../src/workflows/index.ts';
+
+export const definitions = (content: string): string =>
+  `<?xml version="1.0"?>\n<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" id="definitions" targetNamespace="x">\n${content}\n</definitions>`;
+
+/** An element whose name is its id. */
+export const node = (type: string, id: string, content = '', attributes = ''): string =>
+  `<${type} id="${id}" name="${id}" ${attributes}>${content}</${type}>\n`;
+
+export const event = (
+  type: string,
+  id: string,
+  trigger: string,
+  attributes = '',
+  ofTrigger = '',
+): string => node(type, id, `<${trigger}EventDefinition ${ofTrigger}/>`, attributes);
+
+export const tasks = (...ids: readonly string[]): string =>
+  ids.map((id) => node('task', id)).join('');
+
+/** `a>b>c` are two flows. */
+export const flows = (...chains: readonly string[]): string =>
+  chains
+    .flatMap((chain) =>
+      chain
+        .split('>')
+        .slice(1)
+        .map((to, index) => flow(chain.split('>')[index] as string, to)),
+    )
+    .join('');
+
+export const flow = (from: string, to: string, condition?: string): string =>
+  `<sequenceFlow id="${from}-${to}" sourceRef="${from}" targetRef="${to}">${condition === undefined ? '' : `<conditionExpression xsi:type="tFormalExpression">${condition}</conditionExpression>`}</sequenceFlow>\n`;
+
+/** A process with the start event `s` and the end event `e`. */
+export const processOf = (...parts: readonly string[]): string =>
+  definitions(
+    `<process id="p" isExecutable="true">\n${node('startEvent', 's')}${node('endEvent', 'e')}${parts.join('')}</process>`,
+  );
+
+export const answerOf = async (text: string) => bpmnFindings(await readBpmn(text, 'test.bpmn'));
+
+/** `error deadlock: join` */
+export const found = async (text: string): Promise<readonly string[]> =>
+  (await answerOf(text)).findings
+    .map(({ severity, rule, states }) => `${severity} ${rule}: ${states[0]}`)
+    .sort();
