@@ -117,7 +117,7 @@ const requirements: readonly Requirement<Rules>[] = [
     points: 3,
     judge: (given) =>
       proved(raftWith(given), {
-        parameters: { servers: 3, commands: 0, terms: 1 },
+        parameters: { servers: 3, commands: 0, terms: 1, standing: '' },
         scope: { crashes: 1, restarts: 0 },
         properties: ['progress'],
       }),

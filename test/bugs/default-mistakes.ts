@@ -28,6 +28,8 @@ export type Mistake = readonly [what: string, variation: Variation, breaks: read
 
 export interface DefaultQuestion {
   readonly system: AnySystem;
+  /** The configuration in which these mutants are checked. */
+  readonly parameters?: { readonly servers: number };
   readonly mistakes: readonly Mistake[];
   /** How many states are searched for a mistake: enough for each of them. */
   readonly maxStates: number;
@@ -231,9 +233,24 @@ const ofLinearCommit: readonly Mistake[] = [
 ];
 
 export const defaultQuestions: readonly DefaultQuestion[] = [
-  { system: raftOverSet as AnySystem, mistakes: ofRaft, maxStates: 40_000 },
-  { system: raftMembersOverSet as AnySystem, mistakes: ofChangingMembers, maxStates: 6_000 },
+  {
+    system: raftOverSet as AnySystem,
+    parameters: { servers: 2 },
+    mistakes: ofRaft,
+    maxStates: 40_000,
+  },
+  {
+    system: raftMembersOverSet as AnySystem,
+    parameters: { servers: 2 },
+    mistakes: ofChangingMembers,
+    maxStates: 6_000,
+  },
   { system: paxosOverSet as AnySystem, mistakes: ofPaxos, maxStates: 12_000, isLarge: true },
-  { system: multiPaxosOverSet as AnySystem, mistakes: ofMultiPaxos, maxStates: 200_000 },
+  {
+    system: multiPaxosOverSet as AnySystem,
+    parameters: { servers: 2 },
+    mistakes: ofMultiPaxos,
+    maxStates: 200_000,
+  },
   { system: linearCommit as AnySystem, mistakes: ofLinearCommit, maxStates: 25_000 },
 ];

@@ -1,26 +1,27 @@
 /**
- * What `check SYSTEM` answers without arguments says something about each property: a mistake in the machines breaks
- * it. Otherwise `holds` would be an empty promise.
+ * No property is vacuous: some mutation of the machines violates it. A mutant names its own configuration; the
+ * defaults of a system (test/golden/defaults.json) are never changed to suit one.
  */
 import { describe, expect, test } from 'vitest';
+import type { Answer } from '../../src/cli/arguments/question.ts';
 import { answeredSoon } from '../../src/cli/output/smaller-question.ts';
 import { type AnySystem, type CheckResult, check, variant } from '../../src/index.ts';
-import { builtInSystems } from '../../src/patterns/registry.ts';
+import { builtInSystem, builtInSystems } from '../../src/patterns/registry.ts';
 import { counterpoint, words } from '../cli/terminal.ts';
 import { defaultQuestions } from './default-mistakes.ts';
 
 describe.each(defaultQuestions.map((one) => [one.system.name, one] as const))(
   'the default question of %s',
-  (_, { system, mistakes, maxStates, isLarge }) => {
+  (_, { system, parameters = {}, mistakes, maxStates, isLarge }) => {
     test.skipIf(isLarge)('holds, and is answered wholly', () => {
-      const { verdict, complete, properties } = check(system);
+      const { verdict, complete, properties } = check(system, { parameters });
       expect([verdict, complete]).toEqual(['holds', true]);
       expect(properties.filter(({ exercised }) => exercised === false)).toEqual([]);
     });
 
     test.each(mistakes)('notices: %s', (_what, variation, breaks) => {
       const broken = variant(system, 'broken', variation) as AnySystem;
-      const { properties } = check(broken, { stopAtViolation: false, maxStates });
+      const { properties } = check(broken, { parameters, stopAtViolation: false, maxStates });
       const violated = properties.flatMap(({ name, verdict }) =>
         verdict === 'violated' ? name : [],
       );
@@ -36,13 +37,38 @@ describe.each(defaultQuestions.map((one) => [one.system.name, one] as const))(
 );
 
 /** Where the default question is too large, `check` names another, which must keep its word. */
-describe('the smaller question for', () => {
-  test.each(Object.entries(answeredSoon))('%s is answered: check %s', async (name, question) => {
-    expect(builtInSystems().map((one) => one.name)).toContain(name);
-    const { code, out } = await counterpoint(['check', ...words(question), '--json']);
-    const { complete, distinct, properties } = JSON.parse(out) as CheckResult;
-    expect([code, complete]).toEqual([0, true]);
-    expect(distinct).toBeLessThan(400_000);
-    expect(properties.filter(({ exercised }) => exercised === false)).toEqual([]);
+describe('a smaller question', () => {
+  test('is given only for built-in systems', () => {
+    const names = builtInSystems().map((one) => one.name);
+    expect(names).toEqual(expect.arrayContaining(Object.keys(answeredSoon)));
   });
+
+  test.each([...new Set(Object.values(answeredSoon))])(
+    'is answered: check %s',
+    async (question) => {
+      const { code, out } = await counterpoint(['check', ...words(question), '--json']);
+      const {
+        system,
+        complete,
+        distinct,
+        properties,
+        alsoChecked = [],
+      } = JSON.parse(out) as CheckResult & Pick<Answer, 'alsoChecked'>;
+      expect([code, complete]).toEqual([0, true]);
+      expect(distinct).toBeLessThan(400_000);
+      let unexercised = unexercisedIn(properties);
+      for (const { parameters, verdict } of alsoChecked) {
+        expect(verdict).toBe('holds');
+        const there = unexercisedIn(
+          check(builtInSystem(system) as AnySystem, { parameters }).properties,
+        );
+        unexercised = unexercised.filter((name) => there.includes(name));
+      }
+      expect(unexercised).toEqual([]);
+    },
+  );
 });
+
+function unexercisedIn(properties: CheckResult['properties']): readonly string[] {
+  return properties.filter(({ exercised }) => exercised === false).map(({ name }) => name);
+}

@@ -90,7 +90,7 @@ describe('the search in WebAssembly answers as the one in JavaScript', () => {
       abstractTwoPhaseCommit,
       { parameters: { participants: 4 }, scope: { partitions: 1, crashes: 1 }, reduce: false },
     ],
-    ['elections on a set of messages', builtInSystem('raft/set'), {}],
+    ['elections on a set of messages', builtInSystem('raft/set'), { parameters: { servers: 2 } }],
     [
       'a constraint, beyond which no state is expanded',
       {

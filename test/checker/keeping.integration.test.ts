@@ -110,7 +110,12 @@ describe('a check that goes on', () => {
       { parameters: { participants: 2 }, scope: { crashes: 1, copies: 1 } },
       2500,
     ],
-    ['elections', builtInSystem('raft/set'), { scope: { copies: 1 } }, 1500],
+    [
+      'elections',
+      builtInSystem('raft/set'),
+      { parameters: { servers: 2 }, scope: { copies: 1 } },
+      1500,
+    ],
     [
       'many states',
       abstractTwoPhaseCommit,

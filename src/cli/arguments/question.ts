@@ -45,6 +45,14 @@ export interface Question {
 /** The reason why a check ended before every state was visited, other than a violation. */
 type Stop = 'interrupt' | 'seconds' | 'memory';
 
+/** The result for another default configuration of the system. */
+export interface AlsoChecked {
+  /** Only the parameters in which it differs. */
+  readonly parameters: CheckResult['parameters'];
+  readonly verdict: CheckResult['verdict'];
+  readonly distinct: number;
+}
+
 export interface Answer {
   readonly result: CheckResult;
   readonly seconds: number;
@@ -53,6 +61,7 @@ export interface Answer {
   readonly isSaved?: boolean;
   /** The exported model for the other tool, if one was requested and every state was visited. */
   readonly model?: PromelaModel;
+  readonly alsoChecked?: readonly AlsoChecked[];
 }
 
 /** Called regularly during the search; true ends the check. */

@@ -10,6 +10,7 @@ import {
   UserMistake,
 } from '../../index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import { checkEachConfiguration } from '../arguments/other-configurations.ts';
 import { type Answer, answer, type Question } from '../arguments/question.ts';
 import { asMistakeOf, type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
 import { withEngine } from '../arguments/workflow-argument.ts';
@@ -101,7 +102,7 @@ export async function checkCommand(
   const version =
     given.confirm === undefined ? undefined : await confirmingTool(question, named, given);
   const began = performance.now();
-  const asked = await ask(question, named, json, io);
+  const asked = await checkEachConfiguration(question, named, (one) => ask(one, named, json, io));
   const limits = (): SpinLimits => ({
     seconds: given.maxSeconds === undefined ? undefined : given.maxSeconds - secondsSince(began),
     onInterrupt: (stop) => io.onInterrupt(stop),

@@ -7,7 +7,7 @@ import type {
   StatePath,
 } from '../../index.ts';
 import { listed } from '../../model/data/listed.ts';
-import type { Answer } from '../arguments/question.ts';
+import type { AlsoChecked, Answer } from '../arguments/question.ts';
 import { type Confirmation, confirmationWords } from '../commands/confirm.ts';
 import type { Io } from '../io.ts';
 import type { CounterexampleStory } from './counterexample-story.ts';
@@ -30,9 +30,12 @@ import {
 /**
  * The contract of `check --json`, beside it `reduced`, `notAsked` and, where they matter, `symmetry`, `order`,
  * `outside`, `merged`, `omission`, `growth`, `lostContexts`, `unheard`, `fairness`,
- * `confirmation`, `saved`.
+ * `confirmation`, `saved`, `alsoChecked`.
  */
-export function checkJson({ result, seconds, isSaved }: Answer, confirmation?: Confirmation) {
+export function checkJson(
+  { result, seconds, isSaved, alsoChecked }: Answer,
+  confirmation?: Confirmation,
+) {
   const { system, parameters, timing, scope, verdict, complete, distinct, generated } = result;
   const { depth, properties, reduced, order, notAsked, fairness, outside, merged, omission } =
     result;
@@ -62,6 +65,7 @@ export function checkJson({ result, seconds, isSaved }: Answer, confirmation?: C
     ...(fairness === undefined ? {} : { fairness }),
     ...(confirmation === undefined ? {} : { confirmation }),
     ...(isSaved === true ? { saved: true } : {}),
+    ...(alsoChecked === undefined ? {} : { alsoChecked }),
   };
 }
 
@@ -92,7 +96,10 @@ function savedNote({ saved, io }: CheckDetails): readonly string[] {
   return ['\n', wrapped(`Saved in ${saved}: the same command goes on from there.`, io.width)];
 }
 
-export function checkText({ result, seconds, stop }: Answer, details: CheckDetails): string {
+export function checkText(
+  { result, seconds, stop, alsoChecked = [] }: Answer,
+  details: CheckDetails,
+): string {
   const { command, io } = details;
   const { width, hasColour } = io;
   const verdict = checkVerdictWords(result, stop === undefined ? undefined : stopWords[stop]);
@@ -105,6 +112,7 @@ export function checkText({ result, seconds, stop }: Answer, details: CheckDetai
       `${countsWords(result)}, ${seconds} s${symmetryWords(result)}${reducedWords(result)}${outsideWords(result)}${omissionWords(result)}`,
       width,
     ),
+    ...alsoChecked.map((one) => wrapped(alsoCheckedWords(one), width)),
     '\n',
     propertyTable(result.properties, io),
     ...openNote(result, details),
@@ -119,6 +127,10 @@ export function checkText({ result, seconds, stop }: Answer, details: CheckDetai
     ...counterexample(result, details),
     ...otherCounterexamples(result, details),
   ].join('');
+}
+
+function alsoCheckedWords({ parameters, verdict, distinct }: AlsoChecked): string {
+  return `Also checked with ${settings(parameters)}: ${verdict}, ${counted(distinct, 'state')}`;
 }
 
 /** The search ends with the first violation, and may not have answered the rest of the question. */

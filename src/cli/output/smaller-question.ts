@@ -12,7 +12,8 @@ export const answeredSoon: Readonly<Record<string, string>> = {
   'paxos-commit': oneLeader('paxos-commit'),
   'paxos-commit/faster': oneLeader('paxos-commit/faster'),
   paxos: 'paxos/set --set acceptors=2',
-  'multi-paxos': 'multi-paxos/set',
+  'multi-paxos': 'multi-paxos/set --set servers=2',
+  'multi-paxos/set': 'multi-paxos/set --set servers=2',
   'kv-multi-paxos':
     'kv-multi-paxos --timing synchronous --set servers=2 clients=1 operations=1 ballots=1 --scope loss=false duplication=false',
   'primary-backup':

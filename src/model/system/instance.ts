@@ -10,6 +10,7 @@ import { shareStates } from '../machine/state-paths.ts';
 import { ownEvents, takes } from '../machine/taken-events.ts';
 import type { NodeDefinition, Place, ProcessDefinition } from '../node/node.ts';
 import { comparingContents } from './compared-states.ts';
+import { configurationsOf } from './configurations.ts';
 import { refuseNoSystem } from './given-system.ts';
 import { type NetworkSemantics, networkSemantics } from './network.ts';
 import type { Property, Timing } from './property.ts';
@@ -51,9 +52,8 @@ export function instantiate(
 ): Instance {
   refuseNoSystem(system);
   const specs = system.parameters ?? {};
-  let defaults: Readonly<Record<string, unknown>> = {};
-  for (const { parameters } of system.variations) defaults = { ...defaults, ...parameters };
-  const parameters = parameterValues(specs, { ...defaults, ...given }, system.name);
+  const [configuration = given] = configurationsOf(system, given);
+  const parameters = parameterValues(specs, configuration, system.name);
   const declared = system.nodes(parameters as never) as Readonly<Record<string, Process | Node>>;
   const ids = Object.keys(declared);
   if (ids.length === 0)

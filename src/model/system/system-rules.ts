@@ -35,7 +35,7 @@ export const known = {
     kind: true,
     variations: true,
   },
-  variation: { provide: true, patch: true, recover: true, parameters: true },
+  variation: { provide: true, patch: true, recover: true, parameters: true, configurations: true },
   transitionSystem: {
     name: true,
     description: true,

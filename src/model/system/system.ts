@@ -123,6 +123,13 @@ export interface Variation {
   >;
   /** Changed defaults of parameters. */
   readonly parameters?: Readonly<Record<string, ParameterValue>>;
+  /**
+   * Defaults that depend on the parameters that the caller gives. `run` and `check` use the first configuration; the
+   * `check` command searches all of them.
+   */
+  readonly configurations?: (
+    given: Readonly<Record<string, unknown>>,
+  ) => readonly Readonly<Record<string, ParameterValue>>[];
 }
 
 /** A machine's config as XState keeps it: a plain object. */
@@ -192,12 +199,13 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
 ): System<P, N, O> {
   const called = `${system.name}/${name}`;
   refuseBadVariation(variation, called);
-  const { provide, patch, recover, parameters, properties, ...changed } = variation;
+  const { provide, patch, recover, parameters, configurations, properties, ...changed } = variation;
   const rules: Variation = {
     ...(provide && { provide }),
     ...(patch && { patch }),
     ...(recover && { recover }),
     ...(parameters && { parameters }),
+    ...(configurations && { configurations }),
   };
   return {
     ...system,

@@ -10,7 +10,7 @@ const two = { ...three, servers: 2 };
 const one = { ...two, members: 1 };
 
 export const membershipQuestions: readonly Asked[] = [
-  ['what is asked without parameters', {}],
+  ['2 servers, a transfer and a removal, any candidate', { parameters: { servers: 2 } }],
   [
     '2 servers take in a third, and a crash',
     { parameters: { ...three, terms: 1, standing: 's1' }, scope: crash },

@@ -9,8 +9,8 @@ const compacting = { ...three, snapshotEvery: 1, terms: 1 };
 type Asked = readonly [what: string, options: CheckOptions];
 
 export const questions: readonly Asked[] = [
-  ['what is asked without parameters', {}],
-  ['3 servers, 2 leaders one after the other', { parameters: { ...three, standing: 's1 s2' } }],
+  ['2 servers, any candidate, a command each', { parameters: { servers: 2 } }],
+  ['3 servers, 2 leaders one after the other (the default)', {}],
   [
     '3 servers, all of whom stand, and a crash',
     { parameters: { ...three, terms: 1, standing: '' }, scope: { crashes: 1 } },

@@ -241,11 +241,12 @@ export const paxosOverSet = variant(paxos, 'set', {
   parameters: { ballots: 2, learners: 0, placement: 'together' },
 });
 
-/** The question whose answer is yes of one proposer and no of two: is a value chosen in the end? */
+/**
+ * Is a value eventually chosen? With `crashes=0`, yes for one proposer and no for two. In the default scope of one
+ * crash it is not, because a proposer that crashes need not restart.
+ */
 export const progressQuestion = variant(paxosOverSet, 'progress', {
   description: 'Asks whether a proposal leads to a chosen value on every fair execution.',
   properties: [agreement, oneChosen, progress],
   parameters: { proposers: 1 },
-  // A proposer that crashes need not come back, and then its value is not chosen.
-  scope: { crashes: 0 },
 });

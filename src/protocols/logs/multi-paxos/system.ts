@@ -3,6 +3,7 @@ import { constant } from '../../../model/data/distribution.ts';
 import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem, variant } from '../../../model/system/system.ts';
+import { quorumSizes } from '../../consensus/paxos/quorums.ts';
 import { client } from './client.ts';
 import {
   multiPaxosProperties,
@@ -59,5 +60,24 @@ export const multiPaxos = defineSystem({
 export const multiPaxosOverSet = variant(multiPaxos, 'set', {
   description: 'Multi-Paxos over a set of messages that never leave it, for exhaustive checks.',
   network: { order: 'set', idle: 'disabled' },
-  parameters: { servers: 2, ballots: 2, commands: 1 },
+  parameters: { ballots: 2, commands: 1 },
+  configurations: (given) => clusterSizes(given).map((servers) => ({ servers })),
 });
+
+/** Three servers expose quorum bugs; two can be searched exhaustively. A size is left out if the quorums do not fit it. */
+function clusterSizes({
+  servers,
+  phase1Quorum = 0,
+  phase2Quorum = 0,
+  mayMiss,
+}: Readonly<Record<string, unknown>>): readonly number[] {
+  if (servers !== undefined) return [Number(servers)];
+  const quorums = { phase1Quorum: Number(phase1Quorum), phase2Quorum: Number(phase2Quorum) };
+  const fitting = [3, 2].filter((size) => {
+    const { phase1, phase2 } = quorumSizes(size, quorums);
+    return (
+      Math.max(phase1, phase2) <= size && (phase1 + phase2 > size || String(mayMiss) === 'true')
+    );
+  });
+  return fitting.length > 0 ? fitting : [3];
+}

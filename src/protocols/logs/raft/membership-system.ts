@@ -8,6 +8,7 @@ import { logOnly } from '../key-value-store/state-machine.ts';
 import { livesOf } from '../lives.ts';
 import { client } from './client.ts';
 import { clusterParameters, raftServers, serverNames } from './cluster.ts';
+import { defaultClusters } from './default-clusters.ts';
 import {
   canHandOver,
   durabilityOverConfigurations,
@@ -132,11 +133,13 @@ export const raftMembersOverSet = variant(raftMembers, 'set', {
   description:
     'Raft whose members change over a set of messages, which are lost, doubled and late at once; for checks.',
   network: { order: 'set', idle: 'disabled' },
-  // s1 hands over to s2, and whichever leads removes the other: each property has something to say.
+  configurations: defaultClusters(
+    { standing: 's1 s2', orders: 's1:+s3' },
+    // s1 transfers leadership to s2, and whichever leads removes the other.
+    { standing: '', orders: 's1:>s2 s1:-s2 s2:-s1' },
+  ),
   parameters: {
-    servers: 2,
     members: 2,
-    orders: 's1:>s2 s1:-s2 s2:-s1',
     administrators: 0,
     clients: 0,
     commands: 0,

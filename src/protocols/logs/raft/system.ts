@@ -7,6 +7,7 @@ import { logOnly } from '../key-value-store/state-machine.ts';
 import { livesOf } from '../lives.ts';
 import { client } from './client.ts';
 import { clusterParameters, raftProperties, raftServers, serverNames } from './cluster.ts';
+import { defaultClusters } from './default-clusters.ts';
 import { observer } from './observing.ts';
 import { scenarios } from './scenarios.ts';
 import { blocked, settled } from './waiting.ts';
@@ -63,14 +64,10 @@ export const raft = defineSystem({
 export const raftOverSet = variant(raft, 'set', {
   description: 'Raft over a set of messages, which are lost, doubled and late at once; for checks.',
   network: { order: 'set', idle: 'disabled' },
-  // Both servers may stand in both terms: with one candidate a term, no vote would matter.
-  parameters: {
-    servers: 2,
-    clients: 0,
-    commands: 1,
-    terms: 2,
-    heartbeatMs: 0,
-    pipelining: false,
-  },
+  parameters: { clients: 0, terms: 2, heartbeatMs: 0, pipelining: false },
+  configurations: defaultClusters(
+    { standing: 's1 s2', commands: 0 },
+    { standing: '', commands: 1 },
+  ),
   scope: { crashes: 0 },
 });

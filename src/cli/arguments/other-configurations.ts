@@ -1,0 +1,42 @@
+/** A system with several default configurations is checked in each, so that a bug that needs one of them is found. */
+import { isDeepStrictEqual } from 'node:util';
+import { configurationsOf } from '../../model/system/configurations.ts';
+import type { AlsoChecked, Answer, Question } from './question.ts';
+import type { NamedSystem } from './system-argument.ts';
+
+/** The default budget of a configuration other than the first, which may be too large to finish. */
+const maxOtherStates = 500_000;
+
+/**
+ * Returns the result for a configuration that has a violation, or else for the first one, with a summary of the
+ * others. The others are checked first, each in half of the remaining time.
+ */
+export async function checkEachConfiguration(
+  question: Question,
+  { system }: NamedSystem,
+  ask: (question: Question) => Promise<Answer>,
+): Promise<Answer> {
+  const [first = {}, ...others] =
+    system.kind === 'system' ? configurationsOf(system, question.parameters) : [];
+  const alsoChecked: AlsoChecked[] = [];
+  let { maxSeconds } = question;
+  for (const parameters of others.filter((one) => !isDeepStrictEqual(one, first))) {
+    const answer = await ask({
+      ...question,
+      parameters,
+      save: undefined,
+      maxStates: question.maxStates ?? maxOtherStates,
+      maxSeconds: maxSeconds && maxSeconds / 2,
+    });
+    const { verdict, distinct } = answer.result;
+    if (verdict === 'violated' || answer.stop === 'interrupt') return answer;
+    const differing = Object.entries(answer.result.parameters).filter(
+      ([name]) => parameters[name] !== first[name],
+    );
+    alsoChecked.push({ parameters: Object.fromEntries(differing), verdict, distinct });
+    if (maxSeconds !== undefined)
+      maxSeconds = Math.max(maxSeconds / 2, maxSeconds - answer.seconds);
+  }
+  const answer = await ask({ ...question, maxSeconds });
+  return alsoChecked.length === 0 ? answer : { ...answer, alsoChecked };
+}
