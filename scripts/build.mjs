@@ -5,6 +5,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
 import ts from 'typescript';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -12,6 +13,14 @@ const dist = join(root, 'dist');
 
 rmSync(dist, { recursive: true, force: true });
 compile();
+// The page script needs the DOM's types, so the compiler leaves it out. It has no public types.
+buildSync({
+  entryPoints: [join(root, 'src/explorer/browser/index.ts')],
+  outdir: join(dist, 'explorer/browser'),
+  bundle: true,
+  format: 'esm',
+  target: 'es2022',
+});
 for (const path of readdirSync(dist, { recursive: true, encoding: 'utf8' })) {
   if (path.endsWith('.d.ts')) rewriteImports(join(dist, path));
 }

@@ -4,9 +4,9 @@
  */
 import { type AnySystem, type Run, type RunFile, runFileOf } from 'counterpoint';
 import { runLink, type Told } from 'counterpoint/reports';
+import { mountExplorer } from '../../src/explorer/browser/index.ts';
 import { inPage } from '../../src/explorer/in-page.ts';
 import { pageHtml } from '../../src/explorer/page.ts';
-import { pageScript } from '../../src/explorer/page-script.ts';
 import { pageStyle } from '../../src/explorer/page-style.ts';
 import { explored } from './explored.ts';
 
@@ -59,14 +59,17 @@ async function openExplorer(system: AnySystem, file: RunFile): Promise<void> {
   close.addEventListener('click', () => dialog.close());
   const frame = document.createElement('iframe');
   frame.title = `The explorer: ${system.name}`;
-  const explorer = inPage(system, { file, canSearch: false });
-  const begun = (await explorer?.ask('/state')) as { readonly version: number; last: number };
-  await explorer?.ask('/jump', { version: begun.version, step: begun.last });
-  Object.assign(frame, { explorer });
+  const api = inPage(system, { file, canSearch: false });
+  if (api === undefined) return;
+  const { version, last } = await api.state();
+  await api.act('jump', { version, step: last });
+  frame.addEventListener('load', () => {
+    if (frame.contentWindow !== null) mountExplorer(frame.contentWindow, api);
+  });
   frame.srcdoc = pageHtml(system.name, {
     // What is saved or linked would need this system elsewhere.
     head: `<style>${pageStyle}\n#save,#link{display:none}</style>`,
-    end: `<script>globalThis.explorer = frameElement.explorer;</script><script>${pageScript}</script>`,
+    end: '',
   });
   dialog.append(close, frame);
   dialog.addEventListener('close', () => dialog.remove());

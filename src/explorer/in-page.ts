@@ -1,6 +1,7 @@
 /** The explorer within a page: the session is in the page itself, which opens from the disk without a server. */
 import { type AnySystem, isUserMistake, type RunFile } from '../model/index.ts';
 import { linkedRun, linkOf } from '../reports/page/run-link.ts';
+import type { ExplorerApi } from './api.ts';
 import { comparedWith } from './comparison.ts';
 import { Conversation, Refusal } from './conversation.ts';
 import type { DrawnCharts } from './machine-charts.ts';
@@ -19,29 +20,11 @@ export interface InPageOptions extends SessionOptions {
   readonly canSearch?: boolean;
 }
 
-type State = ReturnType<Conversation['state']>;
-
-/** What the script of the page calls in place of a server. */
-export interface InPage {
-  ask(
-    path: string,
-    body?: Readonly<Record<string, unknown>>,
-  ): Promise<State | ReturnType<Conversation['finding' | 'moments']> | DrawnCharts>;
-  /** The address of a picture or a file that a server would have at this path. */
-  address(path: string): string;
-  /** The name of the run file of the path so far. */
-  fileName(): string;
-  /** The text behind # that leads to the path so far. */
-  link(): Promise<string>;
-  /** Goes on with the run of a link. */
-  follow(link: string): Promise<State>;
-}
-
-/** What the page calls; in a worker of the page there is nothing to call, since the page asks by messages. */
+/** The session of a standalone page. In the page's search worker it handles searches instead, and returns undefined. */
 export function inPage(
   system: AnySystem,
   { file, other, charts = {}, canSearch = true, ...options }: InPageOptions = {},
-): InPage | undefined {
+): ExplorerApi | undefined {
   if (isInWorker()) {
     answerPage(system);
     return undefined;
@@ -52,32 +35,32 @@ export function inPage(
     other === undefined ? begun(file) : comparedWith(begun(file), other.file, other.name),
     canSearch ? pageSearcher() : undefined,
   );
+  const openLink = async (link: string) => {
+    try {
+      const session = begun(await linkedRun(link, options.named ?? system.name));
+      return conversation.become({ ...session, position: session.path.length - 1 });
+    } catch (error) {
+      if (isUserMistake(error)) throw new Refusal(400, error.message);
+      throw new Refusal(400, 'the link does not hold a run of this system');
+    }
+  };
   return {
-    // Failures arrive as those of a request do.
-    ask: async (path, body) => {
-      if (path === '/finding') return conversation.finding();
-      if (path === '/moments') return conversation.moments();
-      if (path === '/charts') return charts;
-      return body === undefined ? conversation.state() : conversation.act(path.slice(1), body);
+    state: async () => conversation.state(),
+    act: async (name, body) => conversation.act(name, body),
+    finding: async () => conversation.finding(),
+    moments: async () => conversation.moments(),
+    charts: async () => charts,
+    diagramUrl(diagram) {
+      const svg = diagram === 'diagram' ? conversation.diagram() : conversation.compared(diagram);
+      return dataUrl('image/svg+xml', svg);
     },
-    address: (path) => {
-      const compared = /^\/(here|there)\.svg/.exec(path)?.[1] as 'here' | 'there' | undefined;
-      if (compared !== undefined) return dataUrl('image/svg+xml', conversation.compared(compared));
-      return path.startsWith('/diagram.svg')
-        ? dataUrl('image/svg+xml', conversation.diagram())
-        : dataUrl('application/jsonl', conversation.runFile().text);
-    },
-    fileName: () => conversation.runFile().name,
-    link: () => linkOf(saved(conversation.session)),
-    follow: async (link) => {
-      try {
-        const run = await linkedRun(link, options.named ?? system.name);
-        const session = begun(run);
-        return conversation.become({ ...session, position: session.path.length - 1 });
-      } catch (error) {
-        if (isUserMistake(error)) throw new Refusal(400, error.message);
-        throw new Refusal(400, 'the link does not hold a run of this system');
-      }
+    standalone: {
+      runFile() {
+        const { name, text } = conversation.runFile();
+        return { name, url: dataUrl('application/jsonl', text) };
+      },
+      link: () => linkOf(saved(conversation.session)),
+      openLink,
     },
   };
 }

@@ -7,7 +7,7 @@ import { type Instance, UserMistake } from '../model/index.ts';
 import { drawnCharts, otherForms } from './drawn-charts.ts';
 import type { InPageOptions } from './in-page.ts';
 import { pageHtml } from './page.ts';
-import { pageScript } from './page-script.ts';
+import { browserEntry } from './page-script.ts';
 import { pageStyle } from './page-style.ts';
 
 /** Where a page imports its system from: a module, and the name of the export. */
@@ -38,12 +38,11 @@ export async function explorerPage(
   instance: Instance,
 ): Promise<string> {
   const charts = await drawnCharts(instance, ...otherForms(instance));
-  const core = inHtml(await bundled(system, { ...options, charts }));
-  const script = inHtml(pageScript);
+  const script = inHtml(await bundled(system, { ...options, charts }));
   const policy = [
     "default-src 'none'",
     // A search runs the same script in a worker, and compiles its core there.
-    `script-src '${hashOf(core)}' '${hashOf(script)}' 'wasm-unsafe-eval'`,
+    `script-src '${hashOf(script)}' 'wasm-unsafe-eval'`,
     'worker-src blob:',
     `style-src '${hashOf(pageStyle)}'`,
     'img-src data:',
@@ -52,7 +51,7 @@ export async function explorerPage(
   ].join('; ');
   return pageHtml(title, {
     head: `<meta http-equiv="Content-Security-Policy" content="${policy}">\n<style>${pageStyle}</style>`,
-    end: `<script>${core}</script>\n<script>${script}</script>\n`,
+    end: `<script>${script}</script>\n`,
   });
 }
 
@@ -60,7 +59,9 @@ async function bundled({ from, name }: SystemExport, options: InPageOptions): Pr
   const entry = [
     `import { inPage } from ${JSON.stringify(`./in-page${extname(import.meta.url)}`)};`,
     `import { ${name} as system } from ${JSON.stringify(from)};`,
-    `globalThis.explorer = inPage(system, ${JSON.stringify(options)});`,
+    `import { mountExplorer } from '${browserEntry}';`,
+    `const api = inPage(system, ${JSON.stringify(options)});`,
+    'if (api !== undefined) mountExplorer(window, api);',
   ].join('\n');
   try {
     const { outputFiles } = await build({

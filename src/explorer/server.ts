@@ -8,7 +8,6 @@ import { UserMistake } from '../model/index.ts';
 import { Conversation, Refusal } from './conversation.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 import { pageHtml } from './page.ts';
-import { pageScript } from './page-script.ts';
 import { pageStyle } from './page-style.ts';
 import type { Searcher } from './search.ts';
 import type { ExplorerSession } from './session.ts';
@@ -67,13 +66,15 @@ interface Answer {
 }
 
 function answering(conversation: Conversation) {
+  let script: Promise<string> | undefined;
   let charts: Promise<DrawnCharts> | undefined;
   const read = async (path: string): Promise<Answer> => {
     switch (path) {
       case '/':
         return { status: 200, type: 'text/html', body: pageHtml(conversation.state().system) };
       case '/explorer.js':
-        return { status: 200, type: 'text/javascript', body: pageScript };
+        script ??= import('./page-script.ts').then(({ servedScript }) => servedScript());
+        return { status: 200, type: 'text/javascript', body: await script };
       case '/explorer.css':
         return { status: 200, type: 'text/css', body: pageStyle };
       case '/state':

@@ -81,7 +81,7 @@ function originOf({ loaded, path, position }: ExplorerSession) {
   if (loaded === undefined) return undefined;
   const { header, decisions } = loaded.file;
   return {
-    kind: header.origin === 'check' ? 'counterexample' : header.origin,
+    kind: header.origin === 'check' ? ('counterexample' as const) : header.origin,
     property: header.property,
     decisions: decisions.length,
     loopsFrom: header.loopsFrom,

@@ -1,0 +1,30 @@
+/** The interface between the page and a session. A server implements it over HTTP, a standalone page directly. */
+import type { Conversation } from './conversation.ts';
+import type { DrawnCharts } from './machine-charts.ts';
+
+/** Everything that the page shows. */
+export type PageState = ReturnType<Conversation['state']>;
+export type ActionBody = Readonly<Record<string, unknown>>;
+export type Diagram = 'diagram' | 'here' | 'there';
+
+export interface ExplorerApi {
+  state(): Promise<PageState>;
+  /** Rejects with an error whose `status` is 409 if `body.version` is out of date. */
+  act(name: string, body: ActionBody): Promise<PageState>;
+  /** The progress of the search. */
+  finding(): Promise<ReturnType<Conversation['finding']>>;
+  /** The vertical position of each step in the diagram. */
+  moments(): Promise<ReturnType<Conversation['moments']>>;
+  charts(): Promise<DrawnCharts>;
+  diagramUrl(diagram: Diagram, version: number): string;
+  /** Only in a standalone page. */
+  readonly standalone?: Standalone;
+}
+
+export interface Standalone {
+  /** The path so far, as a download. */
+  runFile(): { readonly url: string; readonly name: string };
+  /** The path so far, encoded for the fragment of a URL. */
+  link(): Promise<string>;
+  openLink(link: string): Promise<PageState>;
+}

@@ -1,0 +1,53 @@
+/** The space-time diagram of the path, with its zoom. */
+import type { Page } from './dom.ts';
+
+/** The height of the row of node names in the SVG. */
+const headerHeight = 28;
+
+export class SpaceTimeDiagram {
+  readonly #page: Page;
+  readonly #picture: HTMLImageElement;
+  /** Undefined: the natural size, or the width of the page if that is only a little smaller. */
+  #zoom: number | undefined;
+
+  constructor(page: Page) {
+    this.#page = page;
+    this.#picture = page.byId('picture');
+    this.#picture.alt = 'Space-time diagram of the path so far; the story tells the same in words.';
+    this.#picture.addEventListener('load', () => {
+      this.#resize();
+      page.byId('drawing').scrollTop = page.byId('drawing').scrollHeight;
+    });
+  }
+
+  show(url: string): void {
+    this.#picture.src = url;
+    this.#page.byId<HTMLImageElement>('names').src = url;
+  }
+
+  zoomBy(factor: number): void {
+    const scale = this.#picture.clientWidth / this.#picture.naturalWidth;
+    this.#zoom = Math.min(4, Math.max(0.25, scale * factor));
+    this.#resize();
+  }
+
+  fit(): void {
+    this.#zoom = this.#fittingScale();
+    this.#resize();
+  }
+
+  #fittingScale(): number {
+    return this.#page.byId('drawing').clientWidth / this.#picture.naturalWidth;
+  }
+
+  #resize(): void {
+    const fitting = this.#fittingScale();
+    const scale = this.#zoom ?? (fitting >= 0.85 ? Math.min(1, fitting) : 1);
+    for (const id of ['picture', 'names', 'heads'])
+      this.#page.byId(id).style.width = `${this.#picture.naturalWidth * scale}px`;
+    // A sticky, cropped copy of the picture keeps the node names visible.
+    const { style } = this.#page.byId('heads');
+    style.height = `${headerHeight * scale}px`;
+    style.marginBottom = `${-headerHeight * scale}px`;
+  }
+}

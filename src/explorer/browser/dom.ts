@@ -1,0 +1,81 @@
+/** Helpers for the DOM. Strings always become text nodes, never markup. */
+import type { ActionBody } from '../api.ts';
+
+/** `false` and undefined are left out. */
+export type Child = Node | string | false | undefined;
+type Attributes = Readonly<Record<string, string | number | undefined>>;
+
+export function el<K extends keyof HTMLElementTagNameMap>(
+  tag: K,
+  attributes: Attributes,
+  children: readonly Child[],
+): HTMLElementTagNameMap[K] {
+  const element = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes))
+    if (value !== undefined) element.setAttribute(name, String(value));
+  appendAll(element, children);
+  return element;
+}
+
+export function button(
+  attributes: Attributes,
+  children: readonly Child[],
+  onClick: () => void,
+): HTMLButtonElement {
+  const element = el('button', { type: 'button', ...attributes }, children);
+  element.addEventListener('click', onClick);
+  return element;
+}
+
+/** One by one, since a long run has more decisions than a call can have arguments. */
+function appendAll(parent: Element, children: readonly Child[]): void {
+  for (const child of children) if (child) parent.append(child);
+}
+
+/** What the drawing functions need of the page. */
+export class Page {
+  readonly document: Document;
+  readonly act: (name: string, body?: ActionBody) => void;
+  /** The details that the user has opened or closed, so that a redraw keeps them. */
+  readonly #open = new Map<string, boolean>();
+
+  constructor(document: Document, act: Page['act']) {
+    this.document = document;
+    this.act = act;
+  }
+
+  byId<T extends HTMLElement = HTMLElement>(id: string): T {
+    const element = this.document.getElementById(id);
+    if (element === null) throw new Error(`invariant broken: the page has no element #${id}`);
+    return element as T;
+  }
+
+  input(id: string): HTMLInputElement {
+    return this.byId(id);
+  }
+
+  setText(id: string, text: string): void {
+    this.byId(id).textContent = text;
+  }
+
+  setVisible(id: string, isVisible: boolean): void {
+    this.byId(id).hidden = !isVisible;
+  }
+
+  fill(id: string, children: readonly Child[]): void {
+    this.byId(id).replaceChildren();
+    appendAll(this.byId(id), children);
+  }
+
+  details(
+    { key, summary, isOpen }: { key: string; summary: string; isOpen: boolean },
+    attributes: Attributes,
+    children: readonly Child[],
+  ): HTMLElement {
+    const heading = el('summary', { 'data-key': key }, [summary]);
+    const element = el('details', attributes, [heading, ...children]);
+    element.open = this.#open.get(key) ?? isOpen;
+    element.addEventListener('toggle', () => this.#open.set(key, element.open));
+    return element;
+  }
+}

@@ -1,0 +1,90 @@
+/** Draws the top of the page: the toolbar, the settings, the status line and the search. */
+import type { PageState } from '../api.ts';
+import { button, el, type Page } from './dom.ts';
+
+export function drawHeader(page: Page, state: PageState): void {
+  const about = [state.description, state.parameters.join(', ')];
+  page.setText('about', about.filter((part) => part !== '').join(' – '));
+  page.setText('said', state.said);
+  drawToolbar(page, state);
+  drawStatus(page, state);
+  drawPropertyMenu(page, state);
+  drawFinding(page, state);
+  drawOrigin(page, state);
+}
+
+function drawToolbar(page: Page, { position, last, settings, scope }: PageState): void {
+  page.setText('position', `step ${position} of ${last}`);
+  const slider = page.input('slider');
+  slider.max = String(last);
+  slider.value = String(position);
+  slider.disabled = last === 0;
+  for (const id of ['undo', 'first']) page.input(id).disabled = position === 0;
+  for (const id of ['redo', 'last']) page.input(id).disabled = position === last;
+  page.input('timing').value = settings.timing;
+  page.input('faults').checked = settings.faults;
+  page.input('limited').checked = settings.limited;
+  page.input('seed').value = String(settings.seed);
+  page.setText('scope', `(${scope})`);
+}
+
+function drawStatus(page: Page, { properties, ending }: PageState): void {
+  const violated = properties
+    .filter(({ status, isViolatedNow }) => isViolatedNow && status === 'violated')
+    .map(({ name }) => name);
+  const prefix = violated.length > 0 ? `Violated: ${violated.join(', ')}. ` : '';
+  page.byId('ending').dataset.kind = violated.length > 0 ? 'violated' : ending.kind;
+  page.setText('ending', prefix + ending.words);
+}
+
+/** Filled only once, so that the selection is kept. */
+function drawPropertyMenu(page: Page, { properties, canSearch }: PageState): void {
+  if (page.byId('question').childElementCount > 0) return;
+  const options = properties.map(({ name }) => el('option', { value: name }, [name]));
+  page.fill('question', [el('option', { value: '' }, ['any property']), ...options]);
+  page.setVisible('searching', canSearch && options.length > 0);
+}
+
+export function drawFinding(page: Page, { finding }: PageState): void {
+  page.setVisible('finding', finding !== undefined);
+  page.setVisible('stop', finding?.status === 'running');
+  if (finding === undefined) return;
+  page.byId('finding').dataset.status = finding.status;
+  page.setText('found', `From step ${finding.step}: ${finding.words}`);
+  page.setText('within', finding.within === '' ? '' : `Within: ${finding.within}.`);
+  const verdicts = finding.answers.map(({ name, status, word, note, hasRun }) =>
+    el('li', {}, [
+      `${name}: `,
+      el('span', { class: `status ${status}` }, [word]),
+      note && el('span', { class: 'faint' }, [` – ${note}`]),
+      hasRun &&
+        button({ class: 'small', 'data-key': `show ${name}` }, ['Put it on the path'], () =>
+          page.act('show', { property: name }),
+        ),
+    ]),
+  );
+  const notes = finding.notes.map((note) => el('li', { class: 'faint' }, [note]));
+  page.fill('answers', [...verdicts, ...notes]);
+}
+
+const origins = {
+  run: 'a recorded run',
+  fuzz: 'a run found by fuzzing',
+  explorer: 'a saved run',
+  counterexample: 'a counterexample',
+};
+
+function drawOrigin(page: Page, { origin }: PageState): void {
+  page.setVisible('origin', origin !== undefined);
+  page.setVisible('return', origin?.isOnPath === false);
+  if (origin === undefined) return;
+  const { kind, property, decisions, isOnPath, leftAt, loopsFrom } = origin;
+  const path = isOnPath
+    ? `On the path of ${origins[kind]}${property ? ` to “${property}”` : ''} of ${decisions} decisions. Forward ▶ walks along it; any other choice leaves it.`
+    : `This path has left that of the file after step ${leftAt}.`;
+  const cycle =
+    loopsFrom === undefined
+      ? ''
+      : ` Its cycle begins with step ${loopsFrom + 1}: after the last step everything repeats from there, forever.`;
+  page.setText('origin', path + cycle);
+}

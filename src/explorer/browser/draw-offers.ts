@@ -1,0 +1,56 @@
+/** Draws the decisions that are possible next. */
+import type { PageState } from '../api.ts';
+import { button, type Child, el, type Page } from './dom.ts';
+
+type Group = PageState['offers'][number];
+type Offer = Group['offers'][number];
+
+export function drawOffers(page: Page, { offers: groups, fewCuts }: PageState): void {
+  const steps = groups.filter(({ nature }) => nature !== 'fault').flatMap(({ offers }) => offers);
+  const numbered = steps.slice(0, 9);
+  const firstFault = groups.find(({ nature }) => nature === 'fault');
+  const drawn = groups.flatMap((group) => {
+    const items = group.offers.map((offer) =>
+      el('li', {}, [offerButton(page, offer, numbered.indexOf(offer) + 1 || undefined)]),
+    );
+    return [
+      group === firstFault && el('p', { class: 'parting' }, ['Faults: what could go wrong here']),
+      offerGroup(page, group, el('ul', {}, items), fewCuts),
+    ];
+  });
+  const nothing = groups.length === 0 ? 'Nothing can happen' : 'Nothing goes on by itself';
+  page.fill('offers', [steps.length === 0 && el('p', {}, [`${nothing} here.`]), ...drawn]);
+}
+
+function offerGroup(page: Page, group: Group, list: HTMLElement, hasFewCuts: boolean): Child {
+  const { kind, nature, heading, offers } = group;
+  const attributes = { class: `group ${nature}`, 'data-kind': kind };
+  if (nature !== 'fault') return el('div', attributes, [el('h3', {}, [heading]), list]);
+  const note =
+    kind === 'cut' &&
+    hasFewCuts &&
+    el('p', { class: 'faint' }, ['Of many partitions only those of one node are listed.']);
+  const summary = `${heading} (${offers.length})`;
+  const isOpen = offers.length <= 4;
+  return page.details({ key: `group ${kind}`, summary, isOpen }, attributes, [note, list]);
+}
+
+/** `shortcut` is the digit key that takes the offer. */
+function offerButton(page: Page, offer: Offer, shortcut: number | undefined): Child {
+  const { index, label, does, isAhead, isRecorded } = offer;
+  const attributes = {
+    class: isAhead ? 'offer ahead' : 'offer',
+    'data-offer': index,
+    'data-key': `offer ${index}`,
+    'data-number': shortcut,
+  };
+  const next = isRecorded ? 'next on the path of the file' : 'next on this path';
+  const children = [
+    shortcut !== undefined &&
+      el('kbd', { class: 'number', 'aria-hidden': 'true' }, [String(shortcut)]),
+    label,
+    does && el('span', { class: 'does' }, [does]),
+    isAhead && el('span', { class: 'ahead-word' }, [next]),
+  ];
+  return button(attributes, children, () => page.act('apply', { offer: index }));
+}

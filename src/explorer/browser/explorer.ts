@@ -1,0 +1,117 @@
+/** The state of the page: sends actions one at a time and draws each response. */
+import type { ActionBody, ExplorerApi, PageState } from '../api.ts';
+import { SpaceTimeDiagram } from './diagram.ts';
+import { Page } from './dom.ts';
+import { drawFinding, drawHeader } from './draw-header.ts';
+import { drawOffers } from './draw-offers.ts';
+import { drawComparison, drawPath, drawRecorded } from './draw-path.ts';
+import { drawState } from './draw-state.ts';
+import { Statecharts } from './statecharts.ts';
+
+const pollMs = 150;
+
+export class Explorer {
+  readonly api: ExplorerApi;
+  readonly page: Page;
+  readonly diagram: SpaceTimeDiagram;
+  /** Undefined until the first response. */
+  state: PageState | undefined;
+  isBusy = false;
+  readonly #window: Window;
+  readonly #statecharts: Statecharts;
+  #isPolling = false;
+
+  constructor(window: Window, api: ExplorerApi) {
+    this.#window = window;
+    this.api = api;
+    this.page = new Page(window.document, (name, body) => void this.act(name, body));
+    this.diagram = new SpaceTimeDiagram(this.page);
+    this.#statecharts = new Statecharts(this.page, () => this.#redraw());
+  }
+
+  start(): void {
+    this.page.setVisible('link', this.api.standalone !== undefined);
+    const charts = this.api.charts().then((loaded) => this.#statecharts.load(loaded));
+    for (const work of [charts, this.load()]) work.catch((error) => this.showError(error));
+  }
+
+  /** Draws the run in the fragment of the URL, or else the current state. */
+  async load(): Promise<void> {
+    const link = /^#run=(.+)$/.exec(this.#window.location.hash)?.[1];
+    const linked =
+      link === undefined
+        ? undefined
+        : await this.api.standalone?.openLink(link).catch((error) => this.showError(error));
+    this.#draw(linked ?? (await this.api.state()));
+  }
+
+  /** Ignored while another action is in progress. */
+  async act(name: string, body: ActionBody = {}): Promise<void> {
+    if (this.isBusy || this.state === undefined) return;
+    this.isBusy = true;
+    this.page.document.body.setAttribute('aria-busy', 'true');
+    try {
+      this.#draw(await this.api.act(name, { ...body, version: this.state.version }));
+      this.page.setText('error', '');
+    } catch (error) {
+      this.showError(error);
+      // Another window has changed the session.
+      if ((error as { readonly status?: number }).status === 409)
+        this.#draw(await this.api.state());
+    } finally {
+      this.isBusy = false;
+      this.page.document.body.removeAttribute('aria-busy');
+    }
+  }
+
+  showError(error: unknown): undefined {
+    this.page.setText('error', error instanceof Error ? error.message : String(error));
+  }
+
+  #redraw(): void {
+    if (this.state !== undefined) this.#draw(this.state);
+  }
+
+  #draw(state: PageState): void {
+    const { page, api, state: previous } = this;
+    const focused = page.document.activeElement?.getAttribute('data-key');
+    this.state = state;
+    drawHeader(page, state);
+    drawRecorded(page, state, previous);
+    drawOffers(page, state);
+    drawState(page, state, this.#statecharts);
+    drawPath(page, state);
+    drawComparison(page, state, previous, api);
+    if (previous?.version !== state.version)
+      this.diagram.show(api.diagramUrl('diagram', state.version));
+    this.#pollSearch().catch((error) => this.showError(error));
+    if (focused) this.#refocus(focused);
+  }
+
+  /** The focused element was replaced. An offer is gone after its step, so the heading of the offers gets the focus. */
+  #refocus(key: string): void {
+    const element = key.startsWith('offer')
+      ? this.page.byId('next-heading')
+      : this.page.document.querySelector<HTMLElement>(`[data-key="${CSS.escape(key)}"]`);
+    element?.focus({ preventScroll: true });
+  }
+
+  /** While a search runs, only its progress is redrawn. */
+  async #pollSearch(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    try {
+      while (this.state?.finding?.status === 'running') {
+        await new Promise((resume) => setTimeout(resume, pollMs));
+        const { version, finding } = await this.api.finding();
+        if (version !== this.state.version && !this.isBusy) this.#draw(await this.api.state());
+        else {
+          this.state = { ...this.state, finding };
+          drawFinding(this.page, this.state);
+        }
+      }
+    } finally {
+      this.#isPolling = false;
+    }
+  }
+}
