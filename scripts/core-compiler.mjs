@@ -1,40 +1,60 @@
-// Compiles the search core, modules of plain TypeScript in which every value is a 32-bit integer, to one of WebAssembly.
-// A name means the same in all of them.
+// Compiles the search core, TypeScript modules in which every value is a 32-bit integer, to one WebAssembly module.
+// All modules share one namespace.
 //
 //     let size = 0;                       a global
 //     const chunk = 16384;                a constant
 //     declare function ask(a: number): number;    an import
 //     export function begin(at: number): void {}  an export
 //
-// Whatever else it meets is refused by name. `load`, `store`, `pages` and `grow` are the instructions about memory, and
-// an address counts words.
+// Anything else is rejected; core-subset.mjs has the rules for integers. `load`, `store`, `pages` and `grow` are the
+// memory instructions, and addresses are in words.
 
 import ts from 'typescript';
+import { compileError, validateSubset } from './core-subset.mjs';
 
 const { SyntaxKind: Kind } = ts;
 const i32 = 0x7f;
 const op = {
-  ...{
-    block: 0x02,
-    loop: 0x03,
-    if: 0x04,
-    else: 0x05,
-    end: 0x0b,
-    br: 0x0c,
-    brIf: 0x0d,
-    return: 0x0f,
-  },
-  ...{ call: 0x10, drop: 0x1a, get: 0x20, set: 0x21, getGlobal: 0x23, setGlobal: 0x24 },
-  ...{ load: 0x28, store: 0x36, pages: 0x3f, grow: 0x40, const: 0x41, isZero: 0x45, xor: 0x73 },
-  ...{ subtract: 0x6b, shiftLeft: 0x74, unreachable: 0x00 },
+  block: 0x02,
+  loop: 0x03,
+  if: 0x04,
+  else: 0x05,
+  end: 0x0b,
+  br: 0x0c,
+  brIf: 0x0d,
+  return: 0x0f,
+  call: 0x10,
+  drop: 0x1a,
+  get: 0x20,
+  set: 0x21,
+  tee: 0x22,
+  getGlobal: 0x23,
+  setGlobal: 0x24,
+  load: 0x28,
+  store: 0x36,
+  pages: 0x3f,
+  grow: 0x40,
+  const: 0x41,
+  isZero: 0x45,
+  xor: 0x73,
+  subtract: 0x6b,
+  shiftLeft: 0x74,
+  unreachable: 0x00,
 };
 const none = 0x40;
 /** Memory with a largest size, which threads need; 3 would be one that they share. */
 const ownMemory = 1;
-const mostPages = 65536;
-/** Characters of a body. */
+const maxPages = 65536;
+/** The longest body that is inlined, in characters. */
 const shortFunction = 240;
-const instructions = ['load', 'store', 'pages', 'grow'];
+/** The built-in functions, with the number of their arguments. */
+const instructions = new Map([
+  ['load', 1],
+  ['store', 2],
+  ['pages', 0],
+  ['grow', 1],
+  ['Math.imul', 2],
+]);
 
 const operators = new Map([
   [Kind.EqualsEqualsEqualsToken, 0x46],
@@ -73,7 +93,7 @@ export function compileCore(files) {
   const defined = [];
   const names = new Set();
   const name = (node) => {
-    if (names.has(node.text)) throw refusal(node, 'is the name of something else');
+    if (names.has(node.text)) throw compileError(node, 'is declared twice');
     names.add(node.text);
     return node.text;
   };
@@ -88,20 +108,21 @@ export function compileCore(files) {
     } else if (ts.isFunctionDeclaration(statement)) {
       name(statement.name);
       (isDeclared(statement) ? declared : defined).push(statement);
-    } else throw refusal(statement);
+    } else throw compileError(statement);
   }
-  const imports = declared.filter(({ name }) => !instructions.includes(name.text));
+  validateSubset(sources, constants);
+  const imports = declared.filter(({ name }) => !instructions.has(name.text));
   for (const [index, { name, parameters, type }] of [...imports, ...defined].entries())
     functions.set(name.text, {
       index,
       parameters: parameters.length,
       isVoid: type.kind === Kind.VoidKeyword,
     });
-  // Engines leave calls as they are: short functions are put in the place of their calls. What asks is seldom called.
-  const asking = new RegExp(`\\b(${imports.map(({ name }) => name.text).join('|')})\\(`);
+  // Engines do not inline WebAssembly calls, so short functions are inlined here, unless they call the host (the slow path).
+  const callsHost = new RegExp(`\\b(${imports.map(({ name }) => name.text).join('|')})\\(`);
   for (const node of defined) {
     const text = node.body.getText();
-    if (text.length < shortFunction && !asking.test(text))
+    if (text.length < shortFunction && !callsHost.test(text))
       functions.get(node.name.text).inlined = node;
   }
 
@@ -121,7 +142,7 @@ export function compileCore(files) {
     ...section(
       2,
       list([
-        [...text8('host'), ...text8('memory'), 2, ownMemory, 1, ...unsigned(mostPages)],
+        [...text8('host'), ...text8('memory'), 2, ownMemory, 1, ...unsigned(maxPages)],
         ...imports.map(({ name }, at) => [
           ...text8('host'),
           ...text8(name.text),
@@ -196,7 +217,7 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
       emit(isWrite ? op.setGlobal : op.getGlobal, ...unsigned(global.index));
     else if (constants.has(name.text) && !isWrite)
       emit(op.const, ...signed(constants.get(name.text)));
-    else throw refusal(name);
+    else throw compileError(name);
   };
   /** Puts the address of a word on the stack; returns the offset that the instruction adds. */
   const address = (node) => {
@@ -209,28 +230,28 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
     return isSum ? 4 * Number(node.right.text) : 0;
   };
   const assign = (target, put) => {
-    if (!ts.isIdentifier(target)) throw refusal(target);
+    if (!ts.isIdentifier(target)) throw compileError(target);
     put();
     access(target, true);
   };
   /** Returns whether it leaves a value. */
   const call = ({ expression, arguments: given }) => {
     const name = expression.getText();
+    const called = functions.get(name);
+    if ((called?.parameters ?? instructions.get(name)) !== given.length)
+      throw compileError(expression.parent);
     if (name === 'load' || name === 'store') {
       const offset = address(given[0]);
       if (name === 'store') value(given[1]);
       emit(name === 'load' ? op.load : op.store, 2, ...unsigned(offset));
       return name === 'load';
     }
-    const called = functions.get(name);
-    if (called !== undefined && called.parameters !== given.length) throw refusal(expression);
     for (const one of given) value(one);
     if (called?.inlined !== undefined) inline(called);
     else if (called !== undefined) emit(op.call, ...unsigned(called.index));
     else if (name === 'Math.imul') emit(0x6c);
     else if (name === 'pages') emit(op.pages, 0);
-    else if (name === 'grow') emit(op.grow, 0);
-    else throw refusal(expression);
+    else emit(op.grow, 0);
     return !called?.isVoid;
   };
   /** The body of a function, whose arguments are on the stack. */
@@ -256,7 +277,7 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
     else if (node.kind === Kind.TrueKeyword) emit(op.const, 1);
     else if (node.kind === Kind.FalseKeyword) emit(op.const, 0);
     else if (ts.isCallExpression(node)) {
-      if (!call(node)) throw refusal(node);
+      if (!call(node)) throw compileError(node);
     } else if (ts.isPrefixUnaryExpression(node) && node.operator === Kind.ExclamationToken) {
       value(node.operand);
       emit(op.isZero);
@@ -274,7 +295,7 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
         () => value(node.whenFalse),
       );
     } else if (ts.isBinaryExpression(node)) binary(node);
-    else throw refusal(node);
+    else throw compileError(node);
   };
   /** One of two values, by the one on the stack. */
   const choice = (whenTrue, whenFalse) => {
@@ -289,19 +310,25 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
     const { left, operatorToken, right } = node;
     const { kind } = operatorToken;
     if (kind === Kind.AmpersandAmpersandToken || kind === Kind.BarBarToken) {
-      const isAnd = kind === Kind.AmpersandAmpersandToken;
       const other = () => value(right);
       value(left);
-      choice(isAnd ? other : () => emit(op.const, 1), isAnd ? () => emit(op.const, 0) : other);
+      if (kind === Kind.AmpersandAmpersandToken) choice(other, () => emit(op.const, 0));
+      else {
+        // `a || b` is the value of `a`, not 1.
+        const saved = unsigned(locals++);
+        emit(op.tee, ...saved);
+        choice(() => emit(op.get, ...saved), other);
+      }
       return;
     }
+    if (kind === Kind.BarToken && right.getText() === '0') return value(left);
     const instruction = operators.get(kind);
-    if (instruction === undefined) throw refusal(node);
+    if (instruction === undefined) throw compileError(node);
     value(left);
     value(right);
     emit(instruction);
   };
-  /** An expression for what it does. */
+  /** An expression whose value is unused. */
   const effect = (node) => {
     if (ts.isCallExpression(node)) {
       if (call(node)) emit(op.drop);
@@ -315,17 +342,18 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
       const { left, operatorToken, right } = node;
       const instruction = assignments.get(operatorToken.kind);
       if (operatorToken.kind === Kind.EqualsToken) assign(left, () => value(right));
-      else if (instruction === undefined) throw refusal(node);
+      else if (instruction === undefined) throw compileError(node);
       else
         assign(left, () => {
           value(left);
           value(right);
           emit(instruction);
         });
-    } else throw refusal(node);
+    } else throw compileError(node);
   };
   const declare = ({ declarations }) => {
     for (const { name, initializer } of declarations) {
+      if (initializer === undefined) throw compileError(name, 'has no initial value');
       value(initializer);
       const local = locals++;
       scope.set(name.text, local);
@@ -338,7 +366,7 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
     work();
     scope = outer;
   };
-  /** Jumps if the condition holds, or if it does not. Its parts jump by themselves, which engines do not make of a value. */
+  /** Jumps if the condition equals `isHeld`. Compiles `&&` and `||` to branches, which is faster than computing a value. */
   const jumpIf = (node, isHeld, label) => {
     const kind = node.operatorToken?.kind;
     if (ts.isParenthesizedExpression(node)) jumpIf(node.expression, isHeld, label);
@@ -401,7 +429,7 @@ function bodyOf({ parameters, body, type }, { constants, globals, functions }) {
       if (node.expression !== undefined) value(node.expression);
       if (returns === undefined) emit(op.return);
       else jump(op.br, returns);
-    } else throw refusal(node);
+    } else throw compileError(node);
   };
   statement(body);
   // A function with a result returns it before its end.
@@ -418,13 +446,7 @@ function numberOf(node) {
   if (ts.isNumericLiteral(node)) return Number(node.text);
   if (ts.isPrefixUnaryExpression(node) && node.operator === Kind.MinusToken)
     return -numberOf(node.operand);
-  throw refusal(node);
-}
-
-function refusal(node, why = 'has no translation') {
-  const { line } = node.getSourceFile().getLineAndCharacterOfPosition(node.getStart());
-  const where = `${node.getSourceFile().fileName}, line ${line + 1}`;
-  return new Error(`the search core, ${where}: "${node.getText()}" ${why}`);
+  throw compileError(node);
 }
 
 function list(items) {

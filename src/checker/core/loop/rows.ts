@@ -158,7 +158,7 @@ export function reset(): void {
 }
 
 export function hashOf(row: number): number {
-  let hash = 0x9e3779b9;
+  let hash = 0x9e3779b9 | 0;
   for (let i = 0; i < words; i++) {
     hash = Math.imul(hash ^ load(row + i), 0x85ebca6b);
     hash ^= hash >>> 15;
@@ -175,7 +175,7 @@ export function add(): number {
 
 /** Where the look for a row of that hash begins. */
 function slotOf(hash: number): number {
-  return table + (hash >>> (32 - slotBits));
+  return table + ((hash >>> (32 - slotBits)) | 0);
 }
 
 function slotBehind(at: number): number {
