@@ -2,8 +2,8 @@
 import { type AnySystem, reachable, variant } from 'counterpoint';
 import { raftOverSet } from 'counterpoint/protocols';
 import { assign } from 'xstate';
-import { lastIndex, termAt } from '../../src/protocols/logs/raft/log.ts';
-import type { ServerContext } from '../../src/protocols/logs/raft/server-state.ts';
+import { lastIndex, termAt } from '../../src/protocols/logs/raft/core/log.ts';
+import type { ServerContext } from '../../src/protocols/logs/raft/core/state.ts';
 import { type Lab, proved, type Requirement } from '../kit/lab.ts';
 import type * as rules from './rules.ts';
 

@@ -20,9 +20,9 @@ import { paxos, paxosOverSet, progressQuestion } from './consensus/paxos/system.
 import { kvMultiPaxos } from './logs/multi-paxos/store-system.ts';
 import { multiPaxos, multiPaxosOverSet } from './logs/multi-paxos/system.ts';
 import { primaryBackup, primaryBackupOverSet } from './logs/primary-backup/system.ts';
-import { kvRaftLeases } from './logs/raft/lease-system.ts';
-import { raftMembers, raftMembersOverSet } from './logs/raft/membership-system.ts';
-import { kvRaft } from './logs/raft/store-system.ts';
+import { raftMembers, raftMembersOverSet } from './logs/raft/membership/system.ts';
+import { kvRaftLeases } from './logs/raft/store/lease-system.ts';
+import { kvRaft } from './logs/raft/store/system.ts';
 import { raft, raftOverSet } from './logs/raft/system.ts';
 
 const builtIns: readonly (AnySystem | AnyTransitionSystem)[] = [

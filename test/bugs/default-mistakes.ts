@@ -14,8 +14,8 @@ import {
 } from '../../src/protocols/index.ts';
 import { base as acceptor } from '../../src/protocols/logs/multi-paxos/server-state.ts';
 import { withVotes } from '../../src/protocols/logs/multi-paxos/slots.ts';
-import { entryAt } from '../../src/protocols/logs/raft/log.ts';
-import { base } from '../../src/protocols/logs/raft/server-state.ts';
+import { entryAt } from '../../src/protocols/logs/raft/core/log.ts';
+import { base } from '../../src/protocols/logs/raft/core/state.ts';
 import { bugs as linearBugs } from './linear-commit-bugs.ts';
 import { bugs as multiPaxosBugs } from './multi-paxos-bugs.ts';
 import { bugs as paxosBugs } from './paxos-bugs.ts';

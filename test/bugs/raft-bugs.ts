@@ -3,14 +3,14 @@
  * questions are asked over a set of messages, in bounds that make them small.
  */
 import type { AnyStateMachine } from 'xstate';
-import { lastIndex, lastPosition } from '../../src/protocols/logs/raft/log.ts';
-import { majorityIndex } from '../../src/protocols/logs/raft/replication.ts';
+import { lastIndex, lastPosition } from '../../src/protocols/logs/raft/core/log.ts';
+import { majorityIndex } from '../../src/protocols/logs/raft/core/replication.ts';
 import {
   base,
   type Seen,
   type ServerInput,
   senderOf,
-} from '../../src/protocols/logs/raft/server-state.ts';
+} from '../../src/protocols/logs/raft/core/state.ts';
 import { type Config, type PlantedBug, withActions, withState } from './planted-bug.ts';
 
 /** What is not said otherwise. */

@@ -1,8 +1,8 @@
 /** Mistakes in Raft's leases, each a small change of one rule, with the faults under which its clients see it. */
 import type { AnyStateMachine } from 'xstate';
 import type { RunOptions, Variation } from '../../src/index.ts';
-import { renewedAt } from '../../src/protocols/logs/raft/leases.ts';
-import type { Seen, ServerInput } from '../../src/protocols/logs/raft/server-state.ts';
+import type { Seen, ServerInput } from '../../src/protocols/logs/raft/core/state.ts';
+import { renewedAt } from '../../src/protocols/logs/raft/store/leases.ts';
 
 export interface LeaseBug {
   readonly name: string;

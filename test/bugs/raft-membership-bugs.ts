@@ -4,20 +4,20 @@
  */
 import type { AnyStateMachine } from 'xstate';
 import { send } from '../../src/index.ts';
-import {
-  configurationBefore,
-  isQuorum,
-  newestConfiguration,
-} from '../../src/protocols/logs/raft/configuration.ts';
-import { compacted, lastPosition, termAt } from '../../src/protocols/logs/raft/log.ts';
-import type { Voters } from '../../src/protocols/logs/raft/messages.ts';
-import { majorityIndex, messageFor } from '../../src/protocols/logs/raft/replication.ts';
+import { compacted, lastPosition, termAt } from '../../src/protocols/logs/raft/core/log.ts';
+import { majorityIndex, messageFor } from '../../src/protocols/logs/raft/core/replication.ts';
 import {
   base,
   configurationOf,
   type Seen,
   type ServerContext,
-} from '../../src/protocols/logs/raft/server-state.ts';
+} from '../../src/protocols/logs/raft/core/state.ts';
+import {
+  configurationBefore,
+  isQuorum,
+  newestConfiguration,
+} from '../../src/protocols/logs/raft/membership/configuration.ts';
+import type { Voters } from '../../src/protocols/logs/raft/messages.ts';
 import { type Config, type PlantedBug, withActions, withState } from './planted-bug.ts';
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];

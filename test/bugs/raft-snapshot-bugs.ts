@@ -1,13 +1,13 @@
 /** Mistakes in Raft's log compaction: those of the bug lists of implementations, and own ones. */
 import type { AnyStateMachine } from 'xstate';
 import { write } from '../../src/index.ts';
-import { beginning, conflictAt, termAt, upTo } from '../../src/protocols/logs/raft/log.ts';
+import { beginning, conflictAt, termAt, upTo } from '../../src/protocols/logs/raft/core/log.ts';
 import {
   base,
   type Seen,
   type ServerInput,
   senderOf,
-} from '../../src/protocols/logs/raft/server-state.ts';
+} from '../../src/protocols/logs/raft/core/state.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];

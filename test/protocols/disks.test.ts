@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ServerRecord as SlotRecord } from '../../src/protocols/logs/multi-paxos/messages.ts';
 import { recoveredServer, withVotes } from '../../src/protocols/logs/multi-paxos/slots.ts';
-import { recovered } from '../../src/protocols/logs/raft/durable.ts';
-import { laidOver, lastIndex, upTo } from '../../src/protocols/logs/raft/log.ts';
+import { laidOver, lastIndex, upTo } from '../../src/protocols/logs/raft/core/log.ts';
+import { recovered } from '../../src/protocols/logs/raft/core/persistence.ts';
 import type { Entry, ServerRecord } from '../../src/protocols/logs/raft/messages.ts';
 
 const votes = fc.record({

@@ -47,9 +47,9 @@ const modules: readonly (readonly [names: string, load: () => Promise<object>])[
     () => import('../../protocols/logs/primary-backup/system.ts'),
   ],
   ['raft raft/set', () => import('../../protocols/logs/raft/system.ts')],
-  ['kv-raft', () => import('../../protocols/logs/raft/store-system.ts')],
-  ['kv-raft/leases', () => import('../../protocols/logs/raft/lease-system.ts')],
-  ['raft-members raft-members/set', () => import('../../protocols/logs/raft/membership-system.ts')],
+  ['kv-raft', () => import('../../protocols/logs/raft/store/system.ts')],
+  ['kv-raft/leases', () => import('../../protocols/logs/raft/store/lease-system.ts')],
+  ['raft-members raft-members/set', () => import('../../protocols/logs/raft/membership/system.ts')],
   ['calibration/abd', () => import('../../protocols/calibration/abd.ts')],
   ['calibration/alternating-bit', () => import('../../protocols/calibration/alternating-bit.ts')],
   [

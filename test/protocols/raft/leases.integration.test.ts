@@ -12,9 +12,9 @@ import {
 import { createStepper } from '../../../src/model/machine/local-step.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { kvRaft, kvRaftLeases } from '../../../src/protocols/index.ts';
-import { leaseScenarios } from '../../../src/protocols/logs/raft/lease-system.ts';
-import { leaseMs, renewedAt } from '../../../src/protocols/logs/raft/leases.ts';
-import type { ServerContext } from '../../../src/protocols/logs/raft/server-state.ts';
+import type { ServerContext } from '../../../src/protocols/logs/raft/core/state.ts';
+import { leaseScenarios } from '../../../src/protocols/logs/raft/store/lease-system.ts';
+import { leaseMs, renewedAt } from '../../../src/protocols/logs/raft/store/leases.ts';
 import { leaseBugs } from '../../bugs/raft-lease-bugs.ts';
 import { evaluate } from '../../calibration/formula.ts';
 import costs from '../../calibration/raft-costs.json' with { type: 'json' };

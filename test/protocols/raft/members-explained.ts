@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import { type AnySystem, run, swarm } from '../../../src/index.ts';
 import { raftMembers } from '../../../src/protocols/index.ts';
-import type { Observed } from '../../../src/protocols/logs/raft/observing.ts';
+import type { Observed } from '../../../src/protocols/logs/raft/observer.ts';
 
 /** What is asked under which rules, one after the other. */
 const asked = [

@@ -2,18 +2,18 @@
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, run, variant } from '../../../src/index.ts';
 import { raft, raftMembers } from '../../../src/protocols/index.ts';
+import { compacted, type Log, upTo } from '../../../src/protocols/logs/raft/core/log.ts';
 import {
   configurationBefore,
   isQuorum,
   newestConfiguration,
   reachedByQuorum,
   votersUpTo,
-} from '../../../src/protocols/logs/raft/configuration.ts';
-import { compacted, type Log, upTo } from '../../../src/protocols/logs/raft/log.ts';
+} from '../../../src/protocols/logs/raft/membership/configuration.ts';
+import { ordersFrom } from '../../../src/protocols/logs/raft/membership/parse-orders.ts';
 import type { Entry, Voters } from '../../../src/protocols/logs/raft/messages.ts';
-import type { LiveServer, Observed } from '../../../src/protocols/logs/raft/observing.ts';
-import { ordersFrom } from '../../../src/protocols/logs/raft/order-texts.ts';
-import { initialDisks } from '../../../src/protocols/logs/raft/text-parameters.ts';
+import type { LiveServer, Observed } from '../../../src/protocols/logs/raft/observer.ts';
+import { initialDisks } from '../../../src/protocols/logs/raft/parse-parameters.ts';
 import { bugs, largeBugs } from '../../bugs/raft-membership-bugs.ts';
 
 const noOp: Entry = { term: 1, type: 'no-op' };

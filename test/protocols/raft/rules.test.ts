@@ -4,8 +4,8 @@ import type { Process } from '../../../src/index.ts';
 import { createStepper, type LocalStep } from '../../../src/model/machine/local-step.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { raft } from '../../../src/protocols/index.ts';
-import { recordsOf, recovered } from '../../../src/protocols/logs/raft/durable.ts';
-import { afterConflict, conflictAt } from '../../../src/protocols/logs/raft/log.ts';
+import { afterConflict, conflictAt } from '../../../src/protocols/logs/raft/core/log.ts';
+import { recordsOf, recovered } from '../../../src/protocols/logs/raft/core/persistence.ts';
 import type { Entry } from '../../../src/protocols/logs/raft/messages.ts';
 import { durableLog } from '../../../src/protocols/logs/raft/properties.ts';
 

@@ -4,7 +4,6 @@ import { type AnySystem, type Process, run, swarm, variant } from '../../../src/
 import { createStepper, type LocalStep } from '../../../src/model/machine/local-step.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { kvRaft, raft } from '../../../src/protocols/index.ts';
-import { recordsOf, recovered } from '../../../src/protocols/logs/raft/durable.ts';
 import {
   afterConflict,
   entriesFrom,
@@ -15,9 +14,10 @@ import {
   matches,
   termAt,
   upTo,
-} from '../../../src/protocols/logs/raft/log.ts';
+} from '../../../src/protocols/logs/raft/core/log.ts';
+import { recordsOf, recovered } from '../../../src/protocols/logs/raft/core/persistence.ts';
+import { base } from '../../../src/protocols/logs/raft/core/state.ts';
 import type { Entry, Snapshot } from '../../../src/protocols/logs/raft/messages.ts';
-import { base } from '../../../src/protocols/logs/raft/server-state.ts';
 import { sized } from '../../sizes.ts';
 import { expectExplained } from './explained.ts';
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
+import type { ServerInput } from '../../../src/protocols/logs/raft/core/state.ts';
 import { server } from '../../../src/protocols/logs/raft/server.ts';
-import type { ServerInput } from '../../../src/protocols/logs/raft/server-state.ts';
 
 const input: ServerInput = {
   self: 's2',

@@ -5,7 +5,7 @@ import { run } from '../../../src/index.ts';
 import { createStepper, type LocalStep } from '../../../src/model/machine/local-step.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { raftMembers } from '../../../src/protocols/index.ts';
-import type { Observed } from '../../../src/protocols/logs/raft/observing.ts';
+import type { Observed } from '../../../src/protocols/logs/raft/observer.ts';
 
 function server(name: string, parameters: object = {}) {
   const { nodes } = instantiate(raftMembers as never, { servers: 3, orders: '', ...parameters });

@@ -12,9 +12,9 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
+import { type LifeRecord, serialBefore } from '../incarnations.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
 import type { SessionCommand, UnkeptCommand } from '../key-value-store/sessions.ts';
-import { type LifeRecord, serialBefore } from '../lives.ts';
 import type { Message } from './messages.ts';
 
 export interface StoreClientInput {

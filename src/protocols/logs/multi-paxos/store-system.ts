@@ -5,6 +5,7 @@ import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import type { View } from '../../../model/system/view.ts';
+import { livesOf } from '../incarnations.ts';
 import { keyValueStore, storeOperations } from '../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -12,7 +13,6 @@ import {
   storeLinearizable,
 } from '../key-value-store/properties.ts';
 import { withoutSessions, withSessions } from '../key-value-store/sessions.ts';
-import { livesOf } from '../lives.ts';
 import {
   multiPaxosProperties,
   multiPaxosServers,

@@ -11,13 +11,13 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
+import type { LifeRecord } from '../incarnations.ts';
 import {
   type StoreOperation,
   type StoreQuery,
   type StoreWrite,
   storeCommand,
 } from '../key-value-store/key-value.ts';
-import type { LifeRecord } from '../lives.ts';
 import { isSameRequest, type Message, type View } from './messages.ts';
 import type { Request } from './replica.ts';
 

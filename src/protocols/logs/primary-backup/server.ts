@@ -12,7 +12,7 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
-import type { LifeRecord } from '../lives.ts';
+import type { LifeRecord } from '../incarnations.ts';
 import {
   idOf,
   isSameMember,

@@ -13,8 +13,8 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
+import { type LifeRecord, serialBefore } from '../incarnations.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
-import { type LifeRecord, serialBefore } from '../lives.ts';
 import type { ClientMessage, Order } from './messages.ts';
 
 export interface ClientInput {

@@ -6,8 +6,9 @@ import type { Address } from '../../../model/machine/effects.ts';
 import { defineProcess, type ProcessOptions, replicate } from '../../../model/machine/process.ts';
 import type { StateMachine } from '../key-value-store/state-machine.ts';
 import { logAgreement, logIntegrity, logPrefix, logValidity } from '../properties.ts';
-import { type Durable, recovered } from './durable.ts';
-import { leaseMs } from './leases.ts';
+import { type Durable, recovered } from './core/persistence.ts';
+import type { ServerEvent, ServerInput } from './core/state.ts';
+import { initialDisks, namedServers } from './parse-parameters.ts';
 import {
   durability,
   electionSafety,
@@ -18,8 +19,7 @@ import {
   stateMachineSafety,
 } from './properties.ts';
 import { type server, serverOf } from './server.ts';
-import type { ServerEvent, ServerInput } from './server-state.ts';
-import { initialDisks, namedServers } from './text-parameters.ts';
+import { leaseMs } from './store/leases.ts';
 
 export const clusterParameters = {
   servers: integer(3, { min: 1, max: 31, description: 'servers, named s1, s2, ...' }),
@@ -86,7 +86,7 @@ export const clusterParameters = {
 export const serverNames = (servers: number): readonly Address[] =>
   Array.from({ length: servers }, (_, index) => `s${index + 1}`);
 
-/** The first members, and the rounds in which a newcomer must catch up; see membership-system.ts. */
+/** The first members, and the rounds in which a newcomer must catch up; see membership/system.ts. */
 export interface Membership {
   readonly members: number;
   readonly catchUpRounds: number;

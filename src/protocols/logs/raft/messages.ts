@@ -11,7 +11,7 @@ export type Entry =
   /** At the start of a term: the entry by which everything before it can be committed (3.6.2). */
   | { readonly term: number; readonly type: 'no-op' }
   | ({ readonly term: number; readonly type: 'command' } & Command)
-  /** The voters from here on, in force as soon as a log has the entry; see configuration.ts. */
+  /** The voters from here on, in force as soon as a log has the entry; see membership/configuration.ts. */
   | {
       readonly term: number;
       readonly type: 'configuration';
@@ -144,7 +144,7 @@ export type ClientMessage =
 
 export type Message = ServerMessage | ClientMessage;
 
-/** What a server keeps on its disk; see durable.ts. */
+/** What a server keeps on its disk; see core/persistence.ts. */
 export type ServerRecord =
   | { readonly record: 'term'; readonly term: number; readonly votedFor: Address | null }
   /** What the log begins with: all records before it are replaced with it. */

@@ -17,8 +17,9 @@ import { isSameData } from '../../../model/data/plain-data.ts';
 import { readsOnlyData } from '../../../model/data/user-functions.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible, invariant, transition } from '../../../model/system/property.ts';
-import { type Durable, recovered } from './durable.ts';
-import { beginning, entryAt, type Log, lastIndex, snapshotOf, termAt } from './log.ts';
+import { beginning, entryAt, type Log, lastIndex, snapshotOf, termAt } from './core/log.ts';
+import { type Durable, recovered } from './core/persistence.ts';
+import type { ServerContext } from './core/state.ts';
 import type { Entry, ServerRecord, Snapshot } from './messages.ts';
 import {
   type Applied,
@@ -27,10 +28,9 @@ import {
   type Observed,
   type RaftView,
   serversOf,
-} from './observing.ts';
+} from './observer.ts';
+import { initialDisks } from './parse-parameters.ts';
 import { quorumOf } from './quorum.ts';
-import type { ServerContext } from './server-state.ts';
-import { initialDisks } from './text-parameters.ts';
 
 export const leadersOf = (view: RaftView): readonly LiveServer[] =>
   liveServers(view).filter((process) => process.in('leader'));

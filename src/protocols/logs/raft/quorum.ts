@@ -1,8 +1,8 @@
 /** Majorities of servers that are up and reach each other both ways. */
 
 import type { Address } from '../../../model/machine/effects.ts';
-import type { RaftView } from './observing.ts';
-import { isServer } from './observing.ts';
+import type { RaftView } from './observer.ts';
+import { isServer } from './observer.ts';
 
 /** Whether messages pass between two nodes both ways. */
 export function reaches(view: RaftView, a: Address, b: Address): boolean {

@@ -1,25 +1,30 @@
 /**
  * A Raft server (Ongaro and Ousterhout 2014; Ongaro 2014): the three roles, and which rule applies when. The
- * rules themselves are in voting.ts, replication.ts, applying.ts and others, each a guard or an action by its name.
+ * rules themselves are in core/election.ts, core/replication.ts, core/apply.ts and others, each a guard or an action by its name.
  */
 import { and, not } from 'xstate';
 import type { AnsweringMachine } from '../key-value-store/sessions.ts';
 import { logOnly, type StateMachine } from '../key-value-store/state-machine.ts';
-import { applyingActions, applyingGuards } from './applying.ts';
-import { catchUpActions, catchUpGuards, catchUpTransitions } from './catch-up.ts';
-import { jointActions, jointGuards } from './joint.ts';
-import { leaseActions, leaseGuards, leaseReading } from './leases.ts';
-import { beginning, snapshotOf } from './log.ts';
-import { membershipActions, membershipGuards } from './membership.ts';
-import { orderActions, orderGuards, orderTransitions } from './orders.ts';
-import { noRound, readActions, readGuards, readingActions } from './reads.ts';
-import { repeatedRequests } from './repeated-requests.ts';
-import { followerActions, followerGuards, leaderActions, leaderGuards } from './replication.ts';
-import { base } from './server-state.ts';
-import { snapshotActions, snapshotGuards } from './snapshots.ts';
-import { stabilityActions, stabilityGuards } from './stability.ts';
-import { transferActions, transferGuards } from './transfer.ts';
-import { votingActions, votingGuards } from './voting.ts';
+import { applyingActions, applyingGuards } from './core/apply.ts';
+import { votingActions, votingGuards } from './core/election.ts';
+import { beginning, snapshotOf } from './core/log.ts';
+import { stabilityActions, stabilityGuards } from './core/pre-vote.ts';
+import {
+  followerActions,
+  followerGuards,
+  leaderActions,
+  leaderGuards,
+} from './core/replication.ts';
+import { base } from './core/state.ts';
+import { orderActions, orderGuards, orderTransitions } from './membership/admin-requests.ts';
+import { catchUpActions, catchUpGuards, catchUpTransitions } from './membership/catch-up.ts';
+import { jointActions, jointGuards } from './membership/joint-consensus.ts';
+import { transferActions, transferGuards } from './membership/leadership-transfer.ts';
+import { membershipActions, membershipGuards } from './membership/single-server.ts';
+import { snapshotActions, snapshotGuards } from './snapshots/compaction.ts';
+import { repeatedRequests } from './store/duplicate-requests.ts';
+import { leaseActions, leaseGuards, leaseReading } from './store/leases.ts';
+import { noRound, readActions, readGuards, readingActions } from './store/read-index.ts';
 
 /** A higher term ends the server's role in its own term. */
 const adopt = ['adoptTerm', 'stepDown'] as const;

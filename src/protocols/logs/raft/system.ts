@@ -3,12 +3,12 @@ import { constant } from '../../../model/data/distribution.ts';
 import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem, variant } from '../../../model/system/system.ts';
+import { livesOf } from '../incarnations.ts';
 import { logOnly } from '../key-value-store/state-machine.ts';
-import { livesOf } from '../lives.ts';
 import { client } from './client.ts';
 import { clusterParameters, raftProperties, raftServers, serverNames } from './cluster.ts';
 import { defaultClusters } from './default-clusters.ts';
-import { observer } from './observing.ts';
+import { observer } from './observer.ts';
 import { scenarios } from './scenarios.ts';
 import { blocked, settled } from './waiting.ts';
 

@@ -4,8 +4,8 @@
  * wait, the run is stuck.
  */
 import type { Address } from '../../../model/machine/effects.ts';
-import { isAtLeastAsUpToDate, lastPosition } from './log.ts';
-import { type LiveServer, liveServers, type RaftView, serversOf } from './observing.ts';
+import { isAtLeastAsUpToDate, lastPosition } from './core/log.ts';
+import { type LiveServer, liveServers, type RaftView, serversOf } from './observer.ts';
 import { isClient, quorumOf, reaches } from './quorum.ts';
 
 const asking = ({ all }: RaftView): readonly Address[] =>

@@ -1,7 +1,8 @@
 /** The rules of replication and of commitment (Raft 5.3, 5.4.2), each by its name. */
-import { type Address, mark, send, write } from '../../../model/machine/effects.ts';
-import { reachedByQuorum } from './configuration.ts';
-import { copied, stamp } from './leases.ts';
+import { type Address, mark, send, write } from '../../../../model/machine/effects.ts';
+import { reachedByQuorum } from '../membership/configuration.ts';
+import type { Command, Entry, Message } from '../messages.ts';
+import { copied, stamp } from '../store/leases.ts';
 import {
   afterConflict,
   beginning,
@@ -17,7 +18,6 @@ import {
   termAt,
   upTo,
 } from './log.ts';
-import type { Command, Entry, Message } from './messages.ts';
 import {
   base,
   configurationOf,
@@ -26,7 +26,7 @@ import {
   type ServerContext,
   type ServerEvent,
   senderOf,
-} from './server-state.ts';
+} from './state.ts';
 
 export const followerGuards = {
   /** The consistency check: the entry before the new ones is the leader's, or lies inside the snapshot. */

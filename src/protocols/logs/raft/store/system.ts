@@ -1,27 +1,27 @@
 /** A replicated key-value store on Raft: linearizable for clients that send again what was not answered. */
-import { constant } from '../../../model/data/distribution.ts';
-import { onceForBoth } from '../../../model/data/once.ts';
-import { integer } from '../../../model/data/parameters.ts';
-import type { Address } from '../../../model/machine/effects.ts';
-import { defineProcess, replicate } from '../../../model/machine/process.ts';
-import { defineSystem } from '../../../model/system/system.ts';
-import type { View } from '../../../model/system/view.ts';
-import { keyValueStore, storeOperations } from '../key-value-store/key-value.ts';
+import { constant } from '../../../../model/data/distribution.ts';
+import { onceForBoth } from '../../../../model/data/once.ts';
+import { integer } from '../../../../model/data/parameters.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import { defineProcess, replicate } from '../../../../model/machine/process.ts';
+import { defineSystem } from '../../../../model/system/system.ts';
+import type { View } from '../../../../model/system/view.ts';
+import { livesOf } from '../../incarnations.ts';
+import { keyValueStore, storeOperations } from '../../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
   type Disks,
   storeLinearizable,
-} from '../key-value-store/properties.ts';
-import { withSessions } from '../key-value-store/sessions.ts';
-import { livesOf } from '../lives.ts';
-import { client } from './client.ts';
-import { clusterParameters, raftProperties, raftServers, serverNames } from './cluster.ts';
-import { type Log, snapshotOf } from './log.ts';
-import { type Observed, observer, type RaftView, serversOf } from './observing.ts';
-import { durableLog } from './properties.ts';
-import type { ServerEvent } from './server-state.ts';
-import { storeScenarios } from './store-scenarios.ts';
-import { blocked, settled } from './waiting.ts';
+} from '../../key-value-store/properties.ts';
+import { withSessions } from '../../key-value-store/sessions.ts';
+import { client } from '../client.ts';
+import { clusterParameters, raftProperties, raftServers, serverNames } from '../cluster.ts';
+import { type Log, snapshotOf } from '../core/log.ts';
+import type { ServerEvent } from '../core/state.ts';
+import { type Observed, observer, type RaftView, serversOf } from '../observer.ts';
+import { durableLog } from '../properties.ts';
+import { blocked, settled } from '../waiting.ts';
+import { storeScenarios } from './scenarios.ts';
 
 type StoreView = RaftView & Pick<View<Record<never, never>, Observed>, 'history'>;
 

@@ -5,8 +5,8 @@ import type { Address } from '../../../model/machine/effects.ts';
 import type { ObservedMark, Observer } from '../../../model/system/system.ts';
 import type { LiveProcess, View } from '../../../model/system/view.ts';
 import { type ObservedLog, observeLog, replicatedLogObserver } from '../properties.ts';
+import type { ServerContext } from './core/state.ts';
 import type { Voters } from './messages.ts';
-import type { ServerContext } from './server-state.ts';
 
 export const isServer = (address: Address): boolean => /^s\d+$/.test(address);
 

@@ -1,6 +1,6 @@
 /** The scenarios of changing members and leadership transfer. */
-import { constant } from '../../../model/data/distribution.ts';
-import type { Scenario } from '../../../model/situation/scenario.ts';
+import { constant } from '../../../../model/data/distribution.ts';
+import type { Scenario } from '../../../../model/situation/scenario.ts';
 
 /** 10 ms a message, 5 ms a forced write; s1 leads first, then s2 and so on, at the earliest. */
 const clear = {

@@ -1,10 +1,10 @@
 /** What a server knows (figure 2 of the paper), the events that it takes, and the setup that its rules share. */
 import { setup } from 'xstate';
-import type { PlainData } from '../../../model/data/plain-data.ts';
-import type { Address, Effect, Received } from '../../../model/machine/effects.ts';
-import { isQuorum, membersOf, newestConfiguration } from './configuration.ts';
-import type { Durable } from './durable.ts';
-import type { Command, Message, Order, Read, ServerRecord } from './messages.ts';
+import type { PlainData } from '../../../../model/data/plain-data.ts';
+import type { Address, Effect, Received } from '../../../../model/machine/effects.ts';
+import { isQuorum, membersOf, newestConfiguration } from '../membership/configuration.ts';
+import type { Command, Message, Order, Read, ServerRecord } from '../messages.ts';
+import type { Durable } from './persistence.ts';
 
 export interface Progress {
   readonly round: number;

@@ -2,11 +2,11 @@
  * The state machine on top of the log. Commands are opaque to Raft: a state machine gives an initial state and
  * `apply`. The server applies committed commands in the order of the log and answers with their results.
  */
-import { mark, send } from '../../../model/machine/effects.ts';
-import type { StateMachine } from '../key-value-store/state-machine.ts';
+import { mark, send } from '../../../../model/machine/effects.ts';
+import type { StateMachine } from '../../key-value-store/state-machine.ts';
+import type { Entry } from '../messages.ts';
 import { entryAt, lastIndex } from './log.ts';
-import type { Entry } from './messages.ts';
-import { base, type Seen, type ServerContext } from './server-state.ts';
+import { base, type Seen, type ServerContext } from './state.ts';
 
 export const applyingGuards = {
   hasUnapplied: ({ context: { applied, commit, log } }: Seen) =>

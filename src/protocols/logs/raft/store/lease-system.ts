@@ -1,9 +1,9 @@
 /** The store on Raft whose leader answers reads within a lease: linearizable while clocks keep within a bound. */
-import { constant } from '../../../model/data/distribution.ts';
-import type { Fault } from '../../../model/situation/faults.ts';
-import type { Scenario } from '../../../model/situation/scenario.ts';
-import { variant } from '../../../model/system/system.ts';
-import { kvRaft } from './store-system.ts';
+import { constant } from '../../../../model/data/distribution.ts';
+import type { Fault } from '../../../../model/situation/faults.ts';
+import type { Scenario } from '../../../../model/situation/scenario.ts';
+import { variant } from '../../../../model/system/system.ts';
+import { kvRaft } from './system.ts';
 
 /** Messages and disks are quick beside the election timeout, so that a new leader is there soon after the lease. */
 const quick = { latency: constant(1), forceLatency: constant(1), horizonMs: 3000 } as const;

@@ -3,17 +3,17 @@
  * already is answered at once, so that an order may be sent again; what cannot be done now is left unanswered.
  */
 
-import { type Address, mark, send } from '../../../model/machine/effects.ts';
-import { isJoint, isVoter } from './configuration.ts';
-import type { Order } from './messages.ts';
-import type { Asker } from './server-state.ts';
+import { type Address, mark, send } from '../../../../model/machine/effects.ts';
+import type { Asker } from '../core/state.ts';
 import {
   base,
   configurationOf,
   type Seen,
   type ServerContext,
   type ServerEvent,
-} from './server-state.ts';
+} from '../core/state.ts';
+import type { Order } from '../messages.ts';
+import { isJoint, isVoter } from './configuration.ts';
 
 /** Result of an order: `done`, `refused` where it makes no sense, `given up` where it came to nothing. */
 export const orderGuards = {

@@ -2,10 +2,11 @@
  * Joint consensus (Raft 6; dissertation 4.3): from any configuration to any other through one in which both must
  * agree. C_old,new is an entry whose voters are both sets. Once it is committed, the leader of that time appends C_new.
  */
+
+import { entryAt } from '../core/log.ts';
+import { base, configurationOf, type Seen } from '../core/state.ts';
 import { isJoint } from './configuration.ts';
-import { entryAt } from './log.ts';
-import { withConfiguration } from './membership.ts';
-import { base, configurationOf, type Seen } from './server-state.ts';
+import { withConfiguration } from './single-server.ts';
 
 export const jointGuards = {
   isJoint: ({ context }: Seen) => isJoint(configurationOf(context).voters),

@@ -1,32 +1,32 @@
 /** Raft whose members change: an administrator adds, removes and replaces servers, and hands over leadership. */
-import { constant } from '../../../model/data/distribution.ts';
-import { integer } from '../../../model/data/parameters.ts';
-import type { Address } from '../../../model/machine/effects.ts';
-import { defineProcess, replicate } from '../../../model/machine/process.ts';
-import { defineSystem, variant } from '../../../model/system/system.ts';
-import { logOnly } from '../key-value-store/state-machine.ts';
-import { livesOf } from '../lives.ts';
-import { client } from './client.ts';
-import { clusterParameters, raftServers, serverNames } from './cluster.ts';
-import { defaultClusters } from './default-clusters.ts';
-import {
-  canHandOver,
-  durabilityOverConfigurations,
-  ordersEnd,
-  progressOverConfigurations,
-} from './membership-properties.ts';
-import { membershipScenarios } from './membership-scenarios.ts';
-import { blocked, settled } from './membership-waiting.ts';
-import { observer } from './observing.ts';
-import { ordersFrom } from './order-texts.ts';
+import { constant } from '../../../../model/data/distribution.ts';
+import { integer } from '../../../../model/data/parameters.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import { defineProcess, replicate } from '../../../../model/machine/process.ts';
+import { defineSystem, variant } from '../../../../model/system/system.ts';
+import { livesOf } from '../../incarnations.ts';
+import { logOnly } from '../../key-value-store/state-machine.ts';
+import { client } from '../client.ts';
+import { clusterParameters, raftServers, serverNames } from '../cluster.ts';
+import type { ServerEvent } from '../core/state.ts';
+import { defaultClusters } from '../default-clusters.ts';
+import { observer } from '../observer.ts';
 import {
   electionSafety,
   leaderAppendOnly,
   leaderCompleteness,
   logMatching,
   stateMachineSafety,
+} from '../properties.ts';
+import { ordersFrom } from './parse-orders.ts';
+import {
+  canHandOver,
+  durabilityOverConfigurations,
+  ordersEnd,
+  progressOverConfigurations,
 } from './properties.ts';
-import type { ServerEvent } from './server-state.ts';
+import { membershipScenarios } from './scenarios.ts';
+import { blocked, settled } from './waiting.ts';
 
 /** Raft under an administrator. */
 export const raftMembers = defineSystem({

@@ -4,12 +4,12 @@
  * later term, waits until that index is applied, and answers. One round serves all reads that came before it began.
  */
 
-import { send } from '../../../model/machine/effects.ts';
-import type { StateMachine } from '../key-value-store/state-machine.ts';
-import { termAt } from './log.ts';
-import type { Read } from './messages.ts';
-import type { Round } from './server-state.ts';
-import { base, isMajority, type Seen, type ServerEvent, senderOf } from './server-state.ts';
+import { send } from '../../../../model/machine/effects.ts';
+import type { StateMachine } from '../../key-value-store/state-machine.ts';
+import { termAt } from '../core/log.ts';
+import type { Round } from '../core/state.ts';
+import { base, isMajority, type Seen, type ServerEvent, senderOf } from '../core/state.ts';
+import type { Read } from '../messages.ts';
 
 export const readGuards = {
   /**

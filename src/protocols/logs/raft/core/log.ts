@@ -2,7 +2,7 @@
  * The replicated log as a value. Entries count from 1, and index 0 with term 0 is the common beginning; a log that
  * was compacted begins with a snapshot instead, in the place of the last entry that it covers.
  */
-import type { Conflict, Entry, Position, Snapshot } from './messages.ts';
+import type { Conflict, Entry, Position, Snapshot } from '../messages.ts';
 
 /** A snapshot may stand at the front, and nowhere else. */
 export type Log = readonly (Entry | Snapshot)[];

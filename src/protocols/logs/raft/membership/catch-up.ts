@@ -4,11 +4,11 @@
  * round shorter than an election timeout. A newcomer that needs too many rounds, or does not answer, is given up.
  */
 
-import { lastIndex } from './log.ts';
-import { answer } from './orders.ts';
-import type { Progress } from './server-state.ts';
-import { base, type Seen, type ServerContext } from './server-state.ts';
-import { restartTimer } from './timers.ts';
+import { lastIndex } from '../core/log.ts';
+import type { Progress } from '../core/state.ts';
+import { base, type Seen, type ServerContext } from '../core/state.ts';
+import { restartTimer } from '../core/timers.ts';
+import { answer } from './admin-requests.ts';
 
 export const noCatchUp: Progress = { round: 1, goal: 0, isSlow: false, reached: 0 };
 

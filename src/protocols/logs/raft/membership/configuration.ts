@@ -2,9 +2,9 @@
  * Who votes (Raft 6; dissertation 4): configurations as entries of the log, and what a majority of one is. Before
  * any change it is the servers that the cluster began with, as if by a committed entry before the first.
  */
-import type { Address } from '../../../model/machine/effects.ts';
-import { beginning, type Log, snapshotOf } from './log.ts';
-import type { Voters } from './messages.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import { beginning, type Log, snapshotOf } from '../core/log.ts';
+import type { Voters } from '../messages.ts';
 
 export interface Configuration {
   readonly voters: Voters;

@@ -2,7 +2,7 @@
 
 import { suggestion, UserMistake } from '../../../model/data/errors.ts';
 import type { Address } from '../../../model/machine/effects.ts';
-import type { Durable } from './durable.ts';
+import type { Durable } from './core/persistence.ts';
 import type { Entry } from './messages.ts';
 
 /**

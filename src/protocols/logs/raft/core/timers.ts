@@ -2,7 +2,7 @@
  * Timers that start anew: the old one is cancelled first. XState adds a timer at each `raise` with a delay,
  * also where one of the same id is armed already.
  */
-import { base, type ServerEvent } from './server-state.ts';
+import { base, type ServerEvent } from './state.ts';
 
 type Delay =
   | 'electionTimeout'

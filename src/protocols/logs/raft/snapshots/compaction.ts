@@ -2,12 +2,12 @@
  * Log compaction (Raft 7; dissertation 5.1): every server replaces what it has applied by its state machine, and a
  * leader sends that to a follower which lacks what the leader has no more. A snapshot goes whole, in one message.
  */
-import { mark, send } from '../../../model/machine/effects.ts';
-import { votersUpTo } from './configuration.ts';
-import { copied } from './leases.ts';
-import { beginning, compacted, conflictAt, termAt } from './log.ts';
-import type { Message, Snapshot } from './messages.ts';
-import { base, type Seen, type ServerEvent, senderOf } from './server-state.ts';
+import { mark, send } from '../../../../model/machine/effects.ts';
+import { beginning, compacted, conflictAt, termAt } from '../core/log.ts';
+import { base, type Seen, type ServerEvent, senderOf } from '../core/state.ts';
+import { votersUpTo } from '../membership/configuration.ts';
+import type { Message, Snapshot } from '../messages.ts';
+import { copied } from '../store/leases.ts';
 
 export const snapshotGuards = {
   isSnapshotDue: ({ context: { applied, log, snapshotEvery } }: Seen) =>

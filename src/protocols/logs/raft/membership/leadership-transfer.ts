@@ -3,11 +3,11 @@
  * tells it to stand at once, without waiting for its timer. If nothing has come of it within an election timeout
  * it goes on as before; safety never depends on any of it.
  */
-import { mark, send } from '../../../model/machine/effects.ts';
-import { lastIndex, lastPosition } from './log.ts';
-import { answer, askerOf, orderOf } from './orders.ts';
-import { base, others, type Seen, type ServerEvent } from './server-state.ts';
-import { restartTimer } from './timers.ts';
+import { mark, send } from '../../../../model/machine/effects.ts';
+import { lastIndex, lastPosition } from '../core/log.ts';
+import { base, others, type Seen, type ServerEvent } from '../core/state.ts';
+import { restartTimer } from '../core/timers.ts';
+import { answer, askerOf, orderOf } from './admin-requests.ts';
 
 export const transferGuards = {
   isTransferOrder: ({ event }: Seen) => orderOf(event)?.kind === 'transfer',

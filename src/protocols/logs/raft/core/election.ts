@@ -1,9 +1,9 @@
 /** The rules of terms and votes (Raft 5.1, 5.2, 5.4.1), each by its name. */
-import { mark, replaceRecords, send } from '../../../model/machine/effects.ts';
-import { recordsOf } from './durable.ts';
+import { mark, replaceRecords, send } from '../../../../model/machine/effects.ts';
+import { noRound } from '../store/read-index.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './log.ts';
-import { noRound } from './reads.ts';
-import { base, isMajority, others, type Seen, senderOf, termOf } from './server-state.ts';
+import { recordsOf } from './persistence.ts';
+import { base, isMajority, others, type Seen, senderOf, termOf } from './state.ts';
 import { restartTimer } from './timers.ts';
 
 export const votingGuards = {

@@ -3,9 +3,9 @@
  * them (figure 2). A new term or vote overwrites its predecessor, as in a file of its own: so all records
  * are replaced, and equal disks have equal records. So it is with a snapshot. Entries are appended.
  */
-import type { Address } from '../../../model/machine/effects.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import type { ServerRecord } from '../messages.ts';
 import { beginning, entriesFrom, type Log, laidOver, lastIndex, snapshotOf, upTo } from './log.ts';
-import type { ServerRecord } from './messages.ts';
 
 /** The durable state of a server. */
 export interface Durable {

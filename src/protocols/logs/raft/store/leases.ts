@@ -8,10 +8,8 @@
  * A lease rests on a promise: a server that has heard a leader ignores candidates for that timeout, unless the leader
  * itself has chosen them. It keeps this promise when it hears of a higher term, and when it restarts.
  */
-import { send } from '../../../model/machine/effects.ts';
-import type { StateMachine } from '../key-value-store/state-machine.ts';
-import { reachedByQuorum } from './configuration.ts';
-import { readOf } from './reads.ts';
+import { send } from '../../../../model/machine/effects.ts';
+import type { StateMachine } from '../../key-value-store/state-machine.ts';
 import {
   base,
   configurationOf,
@@ -19,8 +17,10 @@ import {
   type ServerContext,
   type ServerEvent,
   senderOf,
-} from './server-state.ts';
-import { waitForSilence } from './timers.ts';
+} from '../core/state.ts';
+import { waitForSilence } from '../core/timers.ts';
+import { reachedByQuorum } from '../membership/configuration.ts';
+import { readOf } from './read-index.ts';
 
 /**
  * How long a lease lasts by the clock of who holds it, where clocks run at most `driftPercent` fast or slow: the

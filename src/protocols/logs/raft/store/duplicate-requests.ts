@@ -3,13 +3,13 @@
  * from the table of sessions, and one that is in the log is answered when it is applied. Neither is appended again, so that
  * a client that hears no answer does not fill the log. Without sessions nobody knows, and it is.
  */
-import type { PlainData } from '../../../model/data/plain-data.ts';
-import { send } from '../../../model/machine/effects.ts';
-import type { AnsweringMachine } from '../key-value-store/sessions.ts';
-import type { StateMachine } from '../key-value-store/state-machine.ts';
-import { beginning, entriesFrom } from './log.ts';
-import type { Command } from './messages.ts';
-import { base, type Seen, senderOf } from './server-state.ts';
+import type { PlainData } from '../../../../model/data/plain-data.ts';
+import { send } from '../../../../model/machine/effects.ts';
+import type { AnsweringMachine } from '../../key-value-store/sessions.ts';
+import type { StateMachine } from '../../key-value-store/state-machine.ts';
+import { beginning, entriesFrom } from '../core/log.ts';
+import { base, type Seen, senderOf } from '../core/state.ts';
+import type { Command } from '../messages.ts';
 
 export function repeatedRequests(machine: StateMachine | AnsweringMachine) {
   const hasSessions = 'answered' in machine;

@@ -2,8 +2,12 @@
  * What Raft promises while its members change: durability and progress over configurations instead of over all
  * servers, and that what an administrator orders comes to an end. The five safety properties stay as they are.
  */
-import type { Address } from '../../../model/machine/effects.ts';
-import { alwaysPossible, invariant } from '../../../model/system/property.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import { alwaysPossible, invariant } from '../../../../model/system/property.ts';
+import type { Voters } from '../messages.ts';
+import { type LiveServer, liveServers, type RaftView, serversOf } from '../observer.ts';
+import { durableLog, hasCommittedOwn, hasTermLeft, leadersOf, missingIn } from '../properties.ts';
+import { quorumAmong } from '../quorum.ts';
 import {
   type Configuration,
   isJoint,
@@ -11,10 +15,6 @@ import {
   isVoter,
   newestConfiguration,
 } from './configuration.ts';
-import type { Voters } from './messages.ts';
-import { type LiveServer, liveServers, type RaftView, serversOf } from './observing.ts';
-import { durableLog, hasCommittedOwn, hasTermLeft, leadersOf, missingIn } from './properties.ts';
-import { quorumAmong } from './quorum.ts';
 
 /** The members that the cluster begins with. */
 function firstMembers({ parameters, all }: RaftView): readonly Address[] {

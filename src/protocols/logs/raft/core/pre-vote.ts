@@ -2,11 +2,11 @@
  * Two rules against servers that hear no leader and force out the leader that others hear: pre-vote
  * (dissertation 9.6) and check quorum (6.2), each a parameter.
  */
-import { mark, send } from '../../../model/machine/effects.ts';
+import { mark, send } from '../../../../model/machine/effects.ts';
+import { isByTransfer } from '../membership/leadership-transfer.ts';
 import { lastPosition } from './log.ts';
-import { base, isMajority, others, type Seen, senderOf, termOf } from './server-state.ts';
+import { base, isMajority, others, type Seen, senderOf, termOf } from './state.ts';
 import { restartTimer, waitForSilence } from './timers.ts';
-import { isByTransfer } from './transfer.ts';
 
 const waitForQuorum = restartTimer('quorumTimeout', 'QUORUM_TIMEOUT');
 

@@ -1,6 +1,6 @@
 /** The scenarios of the replicated store: what its clients see of crashes, losses and leader changes. */
-import { constant, uniform } from '../../../model/data/distribution.ts';
-import type { Scenario } from '../../../model/situation/scenario.ts';
+import { constant, uniform } from '../../../../model/data/distribution.ts';
+import type { Scenario } from '../../../../model/situation/scenario.ts';
 
 const clear = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
 const inTurn = { standing: 's1 s2 s3 s1 s2 s3' } as const;

@@ -1,10 +1,10 @@
 /** When a run with changing members has nothing left to wait for, and when it rightly waits. */
-import type { Address } from '../../../model/machine/effects.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import { liveServers, type RaftView, serversOf } from '../observer.ts';
+import { isAsker, reaches } from '../quorum.ts';
 import { isVoter } from './configuration.ts';
-import { membershipGuards } from './membership.ts';
-import { appliedConfiguration, quorumOfAll } from './membership-properties.ts';
-import { liveServers, type RaftView, serversOf } from './observing.ts';
-import { isAsker, reaches } from './quorum.ts';
+import { appliedConfiguration, quorumOfAll } from './properties.ts';
+import { membershipGuards } from './single-server.ts';
 
 /** Clients and administrator have their answers; without any, something has been committed. */
 export function settled({ all, observed }: RaftView): boolean {

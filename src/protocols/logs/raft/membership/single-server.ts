@@ -2,20 +2,14 @@
  * Changes of membership, one server at a time (dissertation 4.1 to 4.2.2, and the correction of 2015). Any two
  * majorities of configurations that differ in one server have a server in common, so that one entry is enough.
  */
-import type { Address } from '../../../model/machine/effects.ts';
-import { mark } from '../../../model/machine/effects.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import { mark } from '../../../../model/machine/effects.ts';
+import { entryAt, lastIndex } from '../core/log.ts';
+import { type Asker, base, configurationOf, type Seen, type ServerContext } from '../core/state.ts';
+import type { Entry, Voters } from '../messages.ts';
+import { askerOf, orderedVoters, orderOf } from './admin-requests.ts';
 import { noCatchUp } from './catch-up.ts';
 import { configurationBefore, isJoint, isVoter } from './configuration.ts';
-import { entryAt, lastIndex } from './log.ts';
-import type { Entry, Voters } from './messages.ts';
-import { askerOf, orderedVoters, orderOf } from './orders.ts';
-import {
-  type Asker,
-  base,
-  configurationOf,
-  type Seen,
-  type ServerContext,
-} from './server-state.ts';
 
 export const membershipGuards = {
   /**

@@ -1,8 +1,8 @@
 /** Orders as texts, so that a parameter can have them: `+s4`, `-s1`, `=s3,s4,s5` and `>s2`. */
 
-import { suggestion, UserMistake } from '../../../model/data/errors.ts';
-import type { Address } from '../../../model/machine/effects.ts';
-import type { Order } from './messages.ts';
+import { suggestion, UserMistake } from '../../../../model/data/errors.ts';
+import type { Address } from '../../../../model/machine/effects.ts';
+import type { Order } from '../messages.ts';
 
 /**
  * Orders one after the other from a text such as `+s4 -s1 =s3,s4,s5 >s2`: add s4, remove s1, replace all voters,
