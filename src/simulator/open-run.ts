@@ -90,7 +90,7 @@ function describeSymptom(
  * Built-in systems whose runs are the same in every release. Files of 0.1.0 have no checksum, but one of these that
  * diverges must have been edited. Remove a system from here when its behaviour changes.
  */
-const neverChanged = /^(two-phase-commit|three-phase-commit)(\/|$)/;
+const neverChanged = /^((two|three)-phase-commit|paxos|paxos-commit|primary-backup)(\/|$)/;
 
 /** The cause of a divergence, if there is evidence that it is not an upgrade. */
 function userCause(system: AnySystem, file: RunFile, source: SystemSource): string | undefined {
@@ -126,15 +126,34 @@ export function moduleChange(
 
 /** Names the upgrade, and every other cause that the file cannot rule out. */
 function upgradeCause({ header }: RunFile, { named, module }: SystemSource): string {
-  const recordedBy = header.release ?? '0.1.0';
-  const upgrade =
-    recordedBy === release
-      ? `the run was recorded by another build of counterpoint ${release}`
-      : `counterpoint has changed between ${recordedBy}, which recorded the run, and ${release}`;
-  if (module === undefined) return `${upgrade}, and the built-in system "${named}" with it`;
-  if (header.module === undefined) return `${upgrade}, or ${named} has changed`;
-  const unchecked = header.module === module ? '' : ', but its imports were not recorded';
-  return `${upgrade} (${named} itself is unchanged${unchecked})`;
+  const since =
+    header.release === release
+      ? `since another build of ${release} recorded the run`
+      : `since version ${header.release ?? '0.1.0'} recorded the run`;
+  if (module === undefined) return `the built-in system "${named}" has changed ${since}`;
+  if (header.module === undefined) return `Counterpoint or ${named} has changed ${since}`;
+  if (header.release === release)
+    return `${named} is unchanged, but the build of Counterpoint ${release} or something else that it uses has changed`;
+  return header.module === module
+    ? `${named} is unchanged, but Counterpoint has changed ${since}`
+    : `${named} is unchanged, but Counterpoint or a file that it imports has changed ${since}`;
+}
+
+/**
+ * Opens the run of an unchanged module or workflow file that an earlier version accepted and this one rejects.
+ * Undefined if anything else may be the cause.
+ */
+export function openRejectedRun(
+  file: RunFile,
+  source: SystemSource,
+  error: string,
+): OpenedRun | undefined {
+  const { module, release: recordedBy } = file.header;
+  if (module === undefined || recordedBy === release) return undefined;
+  if (failsChecksum(file) || moduleChange(module, source) !== undefined) return undefined;
+  const reason = `${upgradeCause(file, source)}, and now rejects it: ${error}`;
+  const corrected = { reason, recordedVerdict: recordedVerdictOf(file), divergesAt: 1 };
+  return { replay: undefined, note: reason, corrected };
 }
 
 /** Files of 0.1.0 store no verdict. They name the violated property, and fuzzing kept only violations. */

@@ -1,31 +1,55 @@
 /** FILE of `replay` and `explore`: loads the system that a run file names, and reports what has changed since. */
+import { readFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { type RunFile, UserMistake } from '../../index.ts';
-import { DivergedRun, moduleChange } from '../../simulator/open-run.ts';
+import {
+  DivergedRun,
+  moduleChange,
+  type OpenedRun,
+  openRejectedRun,
+} from '../../simulator/open-run.ts';
 import { exists, sourceOf } from '../files/reading.ts';
 import type { Io } from '../io.ts';
 import { shellCommand } from './arguments.ts';
-import { type NamedSystem, namedSystem } from './system-argument.ts';
+import { moduleHash } from './module-files.ts';
+import { ModuleLoadError, type NamedSystem, namedSystem } from './system-argument.ts';
 import { pathOf } from './workflow-argument.ts';
 
-/** A relative path in the header is resolved from the current folder, or else from the folder of the run file. */
-export async function systemOfFile(
-  { header: { system, module } }: RunFile,
-  path: string,
-  io: Io,
-): Promise<NamedSystem> {
+/** The system of a run file cannot be loaded. */
+export class SystemUnavailable extends UserMistake {
+  /** Present if the only cause is that this version rejects what an earlier one accepted. */
+  opened: OpenedRun | undefined;
+}
+
+export async function systemOfFile(file: RunFile, path: string, io: Io): Promise<NamedSystem> {
+  const typed = file.header.system;
+  const loadedAs = await locateSystem(file, path, io);
   try {
-    if (path !== '-' && module !== undefined && !isAbsolute(system)) {
-      const beside = join(dirname(resolve(io.cwd, path)), system);
-      if (!(await exists(pathOf(system), io)) && (await exists(pathOf(beside), io)))
-        return { ...(await namedSystem(beside, io.cwd)), typed: system, loadedAs: beside };
-    }
-    return await namedSystem(system, io.cwd);
+    const named = await namedSystem(loadedAs, io.cwd);
+    return loadedAs === typed ? named : { ...named, typed, loadedAs };
   } catch (error) {
     if (!(error instanceof UserMistake)) throw error;
-    const name = path === '-' ? 'the run' : path;
-    throw new UserMistake(`${name} needs its system: ${error.message}${recordedHint(path, io)}`);
+    const unavailable = new SystemUnavailable(
+      `${path === '-' ? 'the run' : path} needs its system: ${error.message}${recordedHint(path, io)}`,
+    );
+    const location = resolve(io.cwd, pathOf(loadedAs));
+    const source = await readFile(location).catch(() => undefined);
+    if (source !== undefined && !(error instanceof ModuleLoadError)) {
+      const module = await moduleHash(location, source);
+      unavailable.opened = openRejectedRun(file, { named: typed, module }, error.message);
+    }
+    throw unavailable;
   }
+}
+
+/** A relative path in the header is resolved from the current folder, or else from the folder of the run file. */
+async function locateSystem({ header }: RunFile, path: string, io: Io): Promise<string> {
+  const { system, module } = header;
+  if (path === '-' || module === undefined || isAbsolute(system)) return system;
+  const beside = join(dirname(resolve(io.cwd, path)), system);
+  return !(await exists(pathOf(system), io)) && (await exists(pathOf(beside), io))
+    ? beside
+    : system;
 }
 
 /** Warns on standard error if the user's module has changed since the file was recorded. */

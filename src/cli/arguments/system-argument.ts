@@ -104,6 +104,9 @@ export async function exportsOf(
   return { exported: await loadModule(path, typed, module), module };
 }
 
+/** The module failed by itself, as with a syntax error or a missing package, and not by our validation. */
+export class ModuleLoadError extends UserMistake {}
+
 /** JavaScript is loaded by Node itself; the hash in its address makes Node load an edited file again. */
 export async function loadModule(path: string, typed: string, hash: string): Promise<unknown> {
   const url = pathToFileURL(path).href;
@@ -117,7 +120,7 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   } catch (error) {
     if (isUserMistake(error)) throw new UserMistake(`${typed}: ${error.message}`);
     const source = await readFile(path, 'utf8').catch(() => '');
-    throw new UserMistake(`${typed} cannot be loaded: ${loadingMistake(error, path, source)}`);
+    throw new ModuleLoadError(`${typed} cannot be loaded: ${loadingMistake(error, path, source)}`);
   }
 }
 

@@ -2,7 +2,12 @@
 import { type RunFile, UserMistake } from '../../index.ts';
 import { failsChecksum } from '../../model/relation/run-checksum.ts';
 import { type OpenedRun, openRun, recordedVerdictOf } from '../../simulator/open-run.ts';
-import { systemOfFile, warnOfChange, withPath } from '../arguments/run-file-argument.ts';
+import {
+  SystemUnavailable,
+  systemOfFile,
+  warnOfChange,
+  withPath,
+} from '../arguments/run-file-argument.ts';
 import { asMistakeOf } from '../arguments/system-argument.ts';
 import { readRunFile } from '../files/files.ts';
 import { sourceOf } from '../files/reading.ts';
@@ -15,7 +20,7 @@ import {
   replayJson,
   replayText,
 } from '../output/replay-output.ts';
-import { replayVerdict } from '../output/replay-verdict.ts';
+import { cannotReplay, replayVerdict } from '../output/replay-verdict.ts';
 import { exported, traceExport } from '../output/trace-export.ts';
 import { exitOf } from '../output/words.ts';
 
@@ -35,7 +40,21 @@ export async function replayCommand(
   const asExport = given.export && traceExport(given.export, given);
   const file = await readRunFile(path, io);
   if (given.recorded === true) return showRecorded(path, file, given, io);
-  const named = await systemOfFile(file, path, io);
+  const named = await systemOfFile(file, path, io).catch((error: unknown) => {
+    const needsSystem = asExport !== undefined || given.against !== undefined;
+    if (!(error instanceof SystemUnavailable) || error.opened === undefined || needsSystem)
+      throw error;
+    return error.opened;
+  });
+  if (!('system' in named)) {
+    const result = { ...named, ...cannotReplay, system: file.header.system };
+    io.out(
+      given.json === true
+        ? jsonDocument(replayJson(file, result))
+        : replayText(path, file, result, given, io),
+    );
+    return exitOf[result.verdict];
+  }
   const { system } = named;
   if (system.kind === 'transition-system')
     throw new UserMistake(

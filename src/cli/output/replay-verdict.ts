@@ -16,6 +16,8 @@ const verdictWith = (verdict: Verdict, why: string): ReplayVerdict => ({
   sentence: `${verdict}: ${why}`,
 });
 
+export const cannotReplay = verdictWith('unknown', 'the current code cannot make this run');
+
 /**
  * A run can show the violation of an invariant. That a goal cannot be reached, or is never reached, is a statement
  * about all continuations: the check made it about the state or cycle in which this run ends.
@@ -27,8 +29,7 @@ export function replayVerdict(
 ): ReplayVerdict {
   if (replay !== undefined && replay.violated.length > 0)
     return verdictWith('violated', replay.violated.join(', '));
-  if (replay === undefined || replay.trace.length < decisions.length)
-    return verdictWith('unknown', 'the current code cannot make this run');
+  if (replay === undefined || replay.trace.length < decisions.length) return cannotReplay;
   if (replay.ending?.outcome === 'stuck')
     // Corrected code may have more to do where the recording ends.
     return corrected !== undefined && corrected.recordedVerdict !== 'violated'

@@ -1,4 +1,5 @@
 /** Run files after the package, the user's module or the file itself has changed. The files in stored/ are of 0.1.0. */
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseRunFile, runFileText } from '../../src/cli/files/run-file.ts';
@@ -24,8 +25,12 @@ const command = (line: string, input = '') =>
 const replay = (file: RunFile, options = '') => command(`replay - ${options}`, runFileText(file));
 const replayJson = async (file: RunFile) => JSON.parse((await replay(file, '--json')).out);
 
-const paxos = run(systemNamed('paxos'), { seed: 1, trace: 'decisions' });
-const fresh = runFileOf(paxos);
+const multiPaxos = run(systemNamed('multi-paxos'), {
+  seed: 1,
+  horizonMs: 1500,
+  trace: 'decisions',
+});
+const fresh = runFileOf(multiPaxos);
 
 /** The file as 0.1.0 wrote it. */
 function legacy({ header, decisions, footer }: RunFile): RunFile {
@@ -37,7 +42,11 @@ function legacy({ header, decisions, footer }: RunFile): RunFile {
 /** An intact file, as code with other behaviour would have written it. */
 function byOtherCode(change: Partial<RunFile>): RunFile {
   const file = { ...fresh, footer: { state: '0'.repeat(16) }, ...change };
-  return sealRunFile(file, { system: 'paxos', verdict: 'holds', violated: [] }, paxos.end);
+  return sealRunFile(
+    file,
+    { system: 'multi-paxos', verdict: 'holds', violated: [] },
+    multiPaxos.end,
+  );
 }
 
 test('the version in run files is that of the package', () => {
@@ -76,7 +85,7 @@ describe('a counterexample to Raft that a correction has made impossible', () =>
 test('a path whose last state has another digest replays with a note', async () => {
   const { code, out } = await replay(stored('explorer-service'));
   expect(code).toBe(0);
-  expect(out).toMatch(/note: counterpoint has changed between 0\.1\.0/);
+  expect(out).toMatch(/note: the built-in system "service" has changed since version 0\.1\.0/);
 });
 
 test('a swarm run is recognised by its seed, whatever the digest of its last state', async () => {
@@ -101,7 +110,7 @@ test.each<[string, Partial<RunFile>]>([
     expect([verdict, corrected.divergesAt]).toEqual(['unknown', 1]);
     expect(corrected.reason).toContain('gone');
     expect(recorded.decisions).toEqual(file.decisions);
-    const { shown } = present(openFile(systemNamed('paxos'), file));
+    const { shown } = present(openFile(systemNamed('multi-paxos'), file));
     expect(shown.recorded?.decisions).toHaveLength(file.decisions.length);
   }
 });
@@ -126,13 +135,13 @@ describe('an edited file does not pass as corrected', () => {
     ['with decisions removed', shortened],
     ['with its checksum removed too', { ...shortened, footer: unsealed }],
     ['with another parameter', { ...fresh, header: { ...fresh.header, parameters: { x: 1 } } }],
-    ['with another system', { ...fresh, header: { ...fresh.header, system: 'multi-paxos' } }],
+    ['with another system', { ...fresh, header: { ...fresh.header, system: 'raft' } }],
     ['of 0.1.0, with decisions removed', legacy(shortened)],
     ['of 0.1.0, of a system that never changed', { ...commit, footer: { state: '0'.repeat(16) } }],
   ])('%s', async (_, file) => {
     const { code, out, err } = await replay(file, '--json');
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toMatch(/DIVERGES: (the file was edited or damaged|it is a run of "paxos")/);
+    expect(err).toMatch(/DIVERGES: (the file was edited or damaged|it is a run of "multi-paxos")/);
   });
 
   test('nor as recorded', async () => {
@@ -142,7 +151,7 @@ describe('an edited file does not pass as corrected', () => {
 
 test('the checksum survives the file format, a link and reordered keys', async () => {
   const header = Object.fromEntries(Object.entries(fresh.header).reverse()) as RunFile['header'];
-  const linked = await linkedRun(await linkOf(fresh), 'paxos');
+  const linked = await linkedRun(await linkOf(fresh), 'multi-paxos');
   for (const file of [parseRunFile(runFileText(fresh), ''), linked, { ...fresh, header }])
     expect(failsChecksum(file)).toBe(false);
 });
@@ -166,6 +175,21 @@ describe("a run of the user's module", () => {
     const { code, err } = await command('replay run.jsonl');
     expect(code).toBe(2);
     expect(err).toContain('DIVERGES: a file that main.ts imports has changed');
+  });
+
+  test('is shown whole if only this version rejects the module, but not if the module is broken', async () => {
+    const replayOf = (name: string, text: string, recordedText = text) => {
+      folder.write(name, text);
+      const module = createHash('sha256').update(recordedText).digest('hex');
+      return replay(legacy({ ...fresh, header: { ...fresh.header, system: name, module } }));
+    };
+    const misspelt = modules.good.replace('parameters:', 'parametres:');
+    const { code, out } = await replayOf('misspelt.ts', misspelt);
+    expect(code).toBe(3);
+    expect(out).toMatch(/misspelt\.ts is unchanged, .* now rejects it: .*parametres/);
+    expect(out.match(/^ +\d+\. /gm)).toHaveLength(fresh.decisions.length);
+    expect((await replayOf('misspelt.ts', misspelt, modules.good)).code).toBe(2);
+    expect((await replayOf('broken.mjs', "throw new Error('broken');")).code).toBe(2);
   });
 
   test('is shown by --recorded when the module is gone', async () => {
