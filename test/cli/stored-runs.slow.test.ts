@@ -27,7 +27,6 @@ const replayJson = async (file: RunFile) => JSON.parse((await replay(file, '--js
 
 const multiPaxos = run(systemNamed('multi-paxos'), {
   seed: 1,
-  horizonMs: 1500,
   trace: 'decisions',
 });
 const fresh = runFileOf(multiPaxos);
