@@ -1,4 +1,4 @@
-/** Runs the sub-command that is called, and reports a wrong call. */
+/** Runs the subcommand and reports usage errors. */
 import { type Command, CommanderError } from 'commander';
 import { isUserMistake, UserMistake } from '../model/data/errors.ts';
 import { trackInputs } from './files/inputs.ts';
@@ -7,7 +7,7 @@ import { callMistake } from './mistakes.ts';
 import { notes } from './output/words.ts';
 import { programOf } from './program.ts';
 
-/** Runs the command with these words and returns its exit code. Never throws. */
+/** Runs the command with these arguments and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
   let code: ExitCode = 0;
   const finish = async (work: Promise<ExitCode>): Promise<void> => {
@@ -44,11 +44,11 @@ function told(error: unknown, program: Command, argv: readonly string[], io: Io)
   return 70;
 }
 
-/** A variable that is not set leaves an empty word, which as the name of a file means the present folder. */
+/** An unset shell variable leaves an empty argument, which as a path would mean the current folder. */
 function refuseEmpty(argv: readonly string[]): void {
   const place = argv.indexOf('');
   const before = argv[place - 1];
-  // These two say themselves what to write.
+  // These two options have their own error message.
   if (before === undefined || before === '--seed' || before === '--crash') return;
   throw new UserMistake(
     `the word after "${before}" is empty; if it is a variable of the shell, the variable is not set`,

@@ -12,8 +12,7 @@ type Guarded = Pick<NodeJS.Process, 'stdout' | 'stderr' | 'on' | 'exit' | 'exitC
 export function guardProcess(process: Guarded): (code: ExitCode) => void {
   const { stdout, stderr } = process;
   let isResultLost = false;
-  // A reader such as `head` may close the pipe early. That is no error, and the command goes on to its exit
-  // code.
+  // A reader such as `head` may close the pipe early. That is not an error, and the exit code stays the same.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE' || isResultLost) return;
     isResultLost = true;

@@ -1,2 +1,2 @@
-/** In a checkout the code can change without the version. A package holds only `dist`. */
+/** True in a checkout, false in an installed package, which holds only `dist`. */
 export const isCheckout = !new URL('../', import.meta.url).pathname.endsWith('/dist/');

@@ -5,7 +5,10 @@ export interface Io {
   out(text: string): void;
   /** Writes progress, warnings and error messages. */
   err(text: string): void;
-  /** Replaces what standard output gets if Ctrl-C ends the command from now on. Only where the command has its own thread. */
+  /**
+   * Sets the partial result that is printed if Ctrl-C ends the command. Present only if the command runs in a
+   * worker.
+   */
   soFar?(text: string): void;
   /** Reads all of standard input. */
   readInput(): Promise<string | Uint8Array>;
@@ -17,13 +20,13 @@ export interface Io {
   readonly hasColour: boolean;
   /** Whether standard error is a terminal, on which a line can be rewritten. */
   readonly isLive: boolean;
-  /** The command as the user types it, for commands to repeat: `npx counterpoint`. */
+  /** The command as the user types it, for printed commands: `npx counterpoint`. */
   readonly calledAs: string;
-  /** Whether long work runs in threads of its own, so that Ctrl-C can end it. */
+  /** Whether long work runs in worker threads, so that Ctrl-C can end it. */
   readonly hasThreads: boolean;
   /** Calls `stop` on Ctrl-C or SIGTERM, until the returned function is called. */
   onInterrupt(stop: () => void): () => void;
 }
 
-/** 0 holds, 1 violated, 2 a mistake of the user, 3 unknown; 70 is an internal error (EX_SOFTWARE). */
+/** 0 holds, 1 violated, 2 invalid input or usage, 3 unknown, 70 internal error (EX_SOFTWARE). */
 export type ExitCode = 0 | 1 | 2 | 3 | 70;

@@ -1,8 +1,8 @@
-/** The error message for a call that commander refuses. */
+/** Rewrites commander's usage errors. */
 import type { Command, CommanderError } from 'commander';
 import { suggestion } from '../index.ts';
 
-/** The first argument of each command that cannot be without one. */
+/** The required first argument of each command. */
 const needed: Readonly<Record<string, string>> = {
   run: 'a SYSTEM: a built-in name, or the path of a module or workflow file',
   explore: 'a SYSTEM or a run FILE',
@@ -19,7 +19,7 @@ const byFaults =
   'the faults of a run are those of --scenario, --faults and --crash; `check` has a scope';
 const byLatency = 'latencies decide when the timers of a run fire; `check` has --timing';
 
-/** What takes the place of an option that other commands have. */
+/** Hints for options that belong to other commands. */
 const instead: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   check: {
     ...{ '--seed': byScope, '--runs': byScope, '--scenario': byScope },

@@ -45,7 +45,7 @@ function widthOf(stdout: NodeJS.WriteStream, env: NodeJS.ProcessEnv): number {
   return Number.isInteger(asked) && asked >= 20 ? asked : pageWidth;
 }
 
-/** https://no-color.org: any text but the empty one switches colours off. */
+/** https://no-color.org: any non-empty value disables colours. */
 function showsColour(stdout: NodeJS.WriteStream, env: NodeJS.ProcessEnv): boolean {
   if (env.NO_COLOR !== undefined && env.NO_COLOR !== '') return false;
   return stdout.isTTY === true && env.TERM !== 'dumb';
@@ -64,8 +64,8 @@ function folderOfUser(env: NodeJS.ProcessEnv): string {
 const endings = ['SIGINT', 'SIGTERM'] as const;
 
 /**
- * `timeout` sends its signal to the process and to the group of the process, and npm passes one on that the terminal
- * has sent to all. So what comes within this time is the same signal again.
+ * `timeout` signals both the process and its group, and npm forwards a signal that the terminal has already sent. A
+ * signal within this time is treated as a duplicate.
  */
 const echoMs = 300;
 

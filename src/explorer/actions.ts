@@ -1,4 +1,4 @@
-/** What the page may ask of a session: each action checks what it is given, and yields the next session. */
+/** The actions of the page. Each validates its input and returns the next session. */
 import { UserMistake } from '../model/index.ts';
 import { comparedWith, runOfText } from './comparison.ts';
 import { randomOffer, ranOn } from './drive.ts';
@@ -15,7 +15,7 @@ import {
   withSettings,
 } from './session.ts';
 
-/** The next session, and a sentence where the page should say something about it. */
+/** The next session, and an optional message for the page. */
 export interface Done {
   readonly session: ExplorerSession;
   readonly said?: string;

@@ -1,4 +1,4 @@
-/** Two runs side by side: the first decision in which they differ, and what their nodes are in afterwards. */
+/** Compares two runs: the first decision in which they differ, and the states of their nodes. */
 import { canonical } from '../model/data/plain-data.ts';
 import {
   describeValue,
@@ -15,15 +15,15 @@ import { wholeStep } from './offers.ts';
 import { type ExplorerSession, openFile, type Visit } from './session.ts';
 
 export interface Comparison {
-  /** How many decisions both runs begin with. */
+  /** The length of the common prefix. */
   readonly same: number;
   readonly sentence: string;
-  /** The first decision of each run that is not in both; undefined where it has ended. */
+  /** The first differing decision of each run; undefined if that run has ended. */
   readonly here: string | undefined;
   readonly there: string | undefined;
 }
 
-/** Compares the whole paths, whatever step is shown. Times are not compared: they decide nothing by themselves. */
+/** Compares the whole paths, regardless of the current position. Times are ignored. */
 export function comparisonOf(here: ExplorerSession, there: ExplorerSession): Comparison {
   const [one, other] = [decisionsOf(here), decisionsOf(there)];
   const differs = one.findIndex((decision, index) => decision !== other[index]);
@@ -66,7 +66,7 @@ function labelOf(session: ExplorerSession, index: number): string | undefined {
   return decisionLabel(instance, before.state, next.entry.decision, wholeStep(session, index + 1));
 }
 
-/** What a node is in, in both runs. */
+/** The state of a node in both runs. */
 export interface ComparedNode {
   readonly node: NodeId;
   readonly here: string;
@@ -74,7 +74,7 @@ export interface ComparedNode {
   readonly differs: boolean;
 }
 
-/** The nodes after that number of steps; a run that has ended stays as it is. */
+/** The nodes after that number of steps. A shorter run stays in its final state. */
 export function nodesAfter(
   here: ExplorerSession,
   there: ExplorerSession,
@@ -120,7 +120,7 @@ function logWords({ disk }: NodeState): string {
   return entries.length === 0 ? 'empty' : entries.join(', ');
 }
 
-/** The session beside another run of its system. Throws a {@link UserMistake} for a run of another one. */
+/** Adds a second run to the session. Throws a {@link UserMistake} if it is of another system. */
 export function comparedWith(
   session: ExplorerSession,
   file: RunFile,
@@ -141,7 +141,7 @@ export function comparedWith(
   }
 }
 
-/** The run of a file that the page has read. */
+/** Parses a run file that the user has selected on the page. */
 export function runOfText(text: unknown, name: string): RunFile {
   try {
     const lines = String(text)
@@ -152,7 +152,7 @@ export function runOfText(text: unknown, name: string): RunFile {
     if (header.counterpoint === 'run' && typeof footer.state === 'string')
       return { header, decisions: rest, footer };
   } catch {
-    // Whatever it holds, it is no run.
+    // Not JSON Lines; reported below.
   }
   throw new UserMistake(
     `${name} is no run file; \`run --trace FILE\` or "Save run file" writes one`,
@@ -162,7 +162,7 @@ export function runOfText(text: unknown, name: string): RunFile {
 const numbers = new WeakMap<readonly Visit[], number>();
 let last = 0;
 
-/** What the page shows of the comparison at the present step. */
+/** The comparison at the current step, for the page. */
 export function shownComparison(session: ExplorerSession) {
   const { other, path, position } = session;
   if (other === undefined) return undefined;
@@ -172,7 +172,7 @@ export function shownComparison(session: ExplorerSession) {
     ...comparisonOf(session, other.session),
     name: other.name,
     nodes: nodesAfter(session, other.session, position),
-    /** Another one wherever the diagrams are others. */
+    /** Changes whenever the diagrams change. */
     number,
   };
 }

@@ -1,4 +1,4 @@
-/** What a page asks of a session and what it is told: the same from a server and within a page of its own. */
+/** Holds the session and handles the page's requests, both in the server and in a standalone page. */
 import { isUserMistake } from '../model/index.ts';
 import { momentPlaces, spaceTimeSvg } from '../reports/diagrams/space-time.ts';
 import { spaceTimePair } from '../reports/diagrams/space-time-pair.ts';
@@ -12,7 +12,7 @@ import type { Searcher } from './search.ts';
 import type { ExplorerSession } from './session.ts';
 import { present } from './shown.ts';
 
-/** A request that is refused, with the reason and the status that HTTP has for it. */
+/** A rejected request, with its HTTP status. */
 export class Refusal extends Error {
   readonly status: number;
   constructor(status: number, sentence: string) {
@@ -21,7 +21,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The most rows of the diagram: the last steps of the path. */
+/** The diagram shows at most this many of the last steps. */
 const diagramRows = 300;
 
 export class Conversation {
@@ -31,7 +31,7 @@ export class Conversation {
   readonly #searcher: Searcher | undefined;
   #finding: Finding | undefined;
 
-  /** Without a searcher the page does not offer to search from the present state. */
+  /** Without a searcher, the page offers no search. */
   constructor(session: ExplorerSession, searcher?: Searcher) {
     this.#searcher = searcher;
     this.#session = session;
@@ -42,24 +42,24 @@ export class Conversation {
     return this.#session;
   }
 
-  /** All that the page shows. `said` answers the last action. */
+  /** Everything that the page shows. `said` is the message about the last action. */
   state(said = '') {
     return { ...this.#presented.shown, ...this.finding(), said };
   }
 
-  /** The search, if one was asked for, and the version of what the page shows. */
+  /** The state of the search, if any, and the version of the session. */
   finding() {
     const canSearch = this.#searcher !== undefined;
     return { version: this.#version, canSearch, finding: this.#finding?.shown() };
   }
 
-  /** Carries out an action of the page. Throws a {@link Refusal}. */
+  /** Executes an action of the page. Throws a {@link Refusal}. */
   act(name: string, body: Readonly<Record<string, unknown>>): ReturnType<Conversation['state']> {
     const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
     const search = Object.hasOwn(this.#searching, name) ? this.#searching[name] : undefined;
     if (action === undefined && search === undefined)
       throw new Refusal(404, `there is no action /${name} here`);
-    // With two windows on one session, the older one must not choose from offers that are gone.
+    // With two windows on one session, the stale one must not choose from outdated offers.
     if (body.version !== this.#version)
       throw new Refusal(409, 'the session has moved on in another window; this page shows it now');
     try {
@@ -85,7 +85,7 @@ export class Conversation {
         this.#session,
         property as string | undefined,
         this.#searcher,
-        // Of two searches from one state only the later one changes the page.
+        // Only the latest search may change the page.
         (asked, next) => this.#finding === finding && this.#found(asked, next),
       );
       this.#finding = finding;
@@ -102,7 +102,7 @@ export class Conversation {
     },
   };
 
-  /** Puts what was found ahead on the path, if the page still shows the state from which the search began. */
+  /** Appends the counterexample to the path, if the page still shows the state from which the search started. */
   #found({ path, position }: ExplorerSession, next: ExplorerSession | undefined): boolean {
     const now = this.#session;
     if (next === undefined || now.path !== path || now.position !== position) return false;
@@ -110,12 +110,12 @@ export class Conversation {
     return true;
   }
 
-  /** Ends a search that is still running. */
+  /** Cancels a running search. */
   end(): void {
     this.#finding?.stop();
   }
 
-  /** Goes on with another session. */
+  /** Replaces the session. */
   become(session: ExplorerSession, said?: string): ReturnType<Conversation['state']> {
     this.#presented = present(session);
     this.#session = session;
@@ -128,10 +128,10 @@ export class Conversation {
     return spaceTimeSvg(told(this.#session), { rows: diagramRows, hues: this.#hues() });
   }
 
-  /** Where the steps of the path are in the diagram, from its top. */
+  /** The vertical position of each step in the diagram. */
   moments() {
     const { path } = this.#session;
-    // Where a file repeats its path, some places of it are no decisions.
+    // The initial state has no decision.
     const steps = path.flatMap(({ entry }, step) => (entry === undefined ? [] : [step]));
     const places = momentPlaces(told(this.#session), { rows: diagramRows });
     return places.map(({ y, decisions }) => ({ y, step: steps[decisions - 1] ?? 0 }));

@@ -1,11 +1,11 @@
-/** Draws the statecharts of the machines of a system. It needs ELK, which no page loads. */
+/** Draws the statecharts of a system's machines. This needs ELK, so it runs in Node only. */
 import { type ParameterSpecs, specificationOf } from '../model/data/parameters.ts';
 import { type Instance, instantiate } from '../model/index.ts';
 import { machineChart } from '../reports/diagrams/machine-chart.ts';
 import { statechart } from '../reports/diagrams/statechart.ts';
 import { chartKey, type DrawnCharts } from './machine-charts.ts';
 
-/** Each machine once, for pages that have the palette already. */
+/** Draws each machine once, without the palette, which the page has already. */
 export async function drawnCharts(...instances: readonly Instance[]): Promise<DrawnCharts> {
   const nodes = instances.flatMap((instance) => instance.nodes);
   const hosted = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
@@ -18,8 +18,8 @@ export async function drawnCharts(...instances: readonly Instance[]): Promise<Dr
 }
 
 /**
- * The same system with each parameter changed alone: a link can lead to a run with other parameters, and some of them
- * choose the machines. Of a number these are its smallest values, since often only 0 leaves a machine out.
+ * Variants of the instance with one parameter changed: a link may open a run with other parameters, and some
+ * parameters select machines. For numbers, the smallest values are tried, since 0 often omits a machine.
  */
 export function otherForms({ system, parameters }: Instance): readonly Instance[] {
   const specs: ParameterSpecs = system.parameters ?? {};
@@ -38,7 +38,7 @@ export function otherForms({ system, parameters }: Instance): readonly Instance[
         try {
           return [instantiate(system, { ...parameters, [name]: value })];
         } catch {
-          // The system refuses these parameters, so no run has them.
+          // The system rejects these parameters, so no run has them.
           return [];
         }
       });

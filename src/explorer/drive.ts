@@ -1,4 +1,4 @@
-/** Automatic steps of a session: run on until something stops it, or step at random. */
+/** Automatic stepping: until nothing new happens, or one random step. */
 import seedrandom from 'seedrandom';
 import { stateDigest } from '../model/index.ts';
 import { isFault, natureOf } from '../model/relation/kinds.ts';
@@ -17,8 +17,8 @@ export interface RunOn {
 const stepsMax = 200;
 
 /**
- * Continues with the first decision that is no fault and leads to a state that is new on this path. Without
- * this rule a retransmission that nobody answers would repeat forever.
+ * Repeatedly takes the first non-fault decision that leads to a state not yet on the path. Without that condition,
+ * an unanswered retransmission would repeat forever.
  */
 export function ranOn(session: ExplorerSession, bound: number = stepsMax): RunOn {
   const { instance, path, position, settings } = session;
@@ -44,13 +44,13 @@ export function ranOn(session: ExplorerSession, bound: number = stepsMax): RunOn
 }
 
 /**
- * One of the offers, drawn by seed and position, so that going back and drawing again gives the same one.
- * Undefined if nothing is offered.
+ * A random offer, determined by the seed and the position, so that undo and redraw give the same one. Undefined if
+ * there are no offers.
  */
 export function randomOffer(session: ExplorerSession): Offer | undefined {
   const offers = offersOf(session);
   const draw = seedrandom.alea(`${session.settings.seed}/step ${session.position}`);
-  // Most offers are faults; an even draw would choose little else.
+  // Most offers are faults, so a uniform draw would rarely choose anything else.
   const steps = offers.filter(({ decision }) => !isFault(decision));
   const faults = offers.filter(({ decision }) => isFault(decision));
   const pool = steps.length === 0 || (faults.length > 0 && draw() < 0.2) ? faults : steps;

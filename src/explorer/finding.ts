@@ -1,4 +1,4 @@
-/** The search that a page has asked for: begun, running, and answered. */
+/** A search that the page has started, with its progress and result. */
 import type { Progress } from '../checker/index.ts';
 import { isUserMistake, type RunFile, UserMistake } from '../model/index.ts';
 import { ahead, type Found, questionFrom, type Search, type Searcher } from './search.ts';
@@ -16,10 +16,10 @@ import { type ExplorerSession, here } from './session.ts';
 /** What the page shows of a search. */
 export interface ShownFinding {
   readonly status: 'running' | 'done' | 'failed';
-  /** The step from which it began. */
+  /** The step from which the search started. */
   readonly step: number;
   readonly words: string;
-  /** Within which bounds. */
+  /** The bounds of the search. */
   readonly within: string;
   readonly answers: readonly (Omit<Answer, 'run'> & { readonly hasRun: boolean })[];
   readonly notes: readonly string[];
@@ -34,7 +34,7 @@ export class Finding {
   #answers: readonly Answer[] = [];
   #notes: readonly string[] = [];
 
-  /** `done` gets the session with the nearest violation ahead of it, if there is one. */
+  /** `done` receives the session extended by the shortest counterexample, if there is one. */
   constructor(
     session: ExplorerSession,
     property: string | undefined,
@@ -77,7 +77,7 @@ export class Finding {
     };
   }
 
-  /** The session from which the search began, with the run of that property ahead of it. */
+  /** The session from which the search started, extended by the counterexample to that property. */
   leadingTo(property: unknown): ExplorerSession {
     const run = this.#answers.find(({ name }) => name === property)?.run;
     if (run === undefined)

@@ -1,4 +1,4 @@
-/** The explorer within a page: the session is in the page itself, which opens from the disk without a server. */
+/** The explorer as a standalone page, which holds the session itself and needs no server. */
 import { type AnySystem, isUserMistake, type RunFile } from '../model/index.ts';
 import { linkedRun, linkOf } from '../reports/page/run-link.ts';
 import type { ExplorerApi } from './api.ts';
@@ -16,7 +16,7 @@ export interface InPageOptions extends SessionOptions {
   readonly other?: { readonly name: string; readonly file: RunFile } | undefined;
   /** The statecharts of the machines. */
   readonly charts?: DrawnCharts;
-  /** False where the script of the page cannot run again in a worker. */
+  /** False if the page's script cannot be started in a worker. */
   readonly canSearch?: boolean;
 }
 

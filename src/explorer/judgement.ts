@@ -1,4 +1,4 @@
-/** The properties of a system, judged along the path that the user has taken. */
+/** Evaluates a system's properties along the current path. */
 
 import { type Instance, type Property, type View, viewOf } from '../model/index.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
@@ -8,8 +8,8 @@ import { isExercisedIn } from '../model/system/property.ts';
 import type { ExplorerSession, Visit } from './session.ts';
 
 /**
- * What one path tells about a property. `open`: the path cannot decide it, only the checker can. `not
- * claimed`: the path has left the conditions under which the property is claimed.
+ * The status of a property on one path. `open`: only the checker can decide it. `not claimed`: the path is outside
+ * the property's `claimedUnder` conditions.
  */
 export type Status = 'holds' | 'violated' | 'open' | 'not claimed';
 
@@ -20,16 +20,16 @@ export interface Judgement {
   readonly status: Status;
   /** For `violated`: the steps in which it is violated, counted from 1; 0 is the first state. */
   readonly at: readonly number[];
-  /** Whether it is violated in the present state, or by the step that led to it. */
+  /** Whether it is violated in the current state, or by the step that led to it. */
   readonly isViolatedNow: boolean;
-  /** Whether the premise has occurred. If not, `holds` says nothing. */
+  /** Whether the premise has occurred. If not, `holds` is vacuous. */
   readonly exercised: boolean;
-  /** For a property with a goal: whether the present state reaches it. */
+  /** For a property with a goal: whether the current state satisfies it. */
   readonly goal: boolean | undefined;
   readonly claimedUnder: Property['claimedUnder'];
 }
 
-/** The judgement of each property on the path up to the present state. */
+/** Evaluates each property on the path up to the current state. */
 export function judgementsOf(session: ExplorerSession): readonly Judgement[] {
   const { instance, path, position, loaded, settings } = session;
   const walked = path.slice(0, position + 1);
@@ -79,7 +79,7 @@ interface Judged {
   readonly after: View;
 }
 
-/** The states to judge. A state with an open immediate choice belongs to the step that opened it. */
+/** The states to evaluate. A state with a pending immediate choice is in the middle of a step. */
 function judgedStates(instance: Instance, walked: readonly Visit[]): readonly Judged[] {
   const judged: Judged[] = [];
   for (const [index, { state }] of walked.entries())

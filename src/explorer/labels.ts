@@ -1,4 +1,4 @@
-/** All sentences and labels that the explorer makes from a state. */
+/** The explorer's labels for decisions, effects and properties. */
 import { listed } from '../model/data/listed.ts';
 import {
   type Decision,
@@ -100,7 +100,7 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
   }
 }
 
-/** What the disk of a node is writing, and what it will answer. */
+/** The log record that the node's disk is writing. */
 function writing(instance: Instance, before: State, { node }: DiskAnswer): string {
   const disk = before.nodes[instance.node(node).index]?.disk;
   const entry = disk?.log[(disk.writes[0]?.upTo ?? 0) - 1];
@@ -171,7 +171,7 @@ export function effectsInWords(effects: readonly Executed[]): string {
   return clipped(parts.join('; '), 160);
 }
 
-/** The marks that a step left: `p1: voted: yes`. */
+/** The marks that a step emitted: `p1: voted: yes`. */
 export function marksInWords(effects: readonly Executed[]): readonly string[] {
   return effects.flatMap((effect) =>
     effect.type === 'mark' && effect.name !== 'invoked'
@@ -180,7 +180,7 @@ export function marksInWords(effects: readonly Executed[]): readonly string[] {
   );
 }
 
-/** The details of a judgement, beside its status. */
+/** The details that follow a property's status. */
 export function judgementNote(judgement: Judgement): string {
   const { kind, status, at, isViolatedNow, exercised, goal, claimedUnder } = judgement;
   if (status === 'not claimed') {

@@ -1,6 +1,6 @@
 /**
- * Which statechart belongs to a process, and which of its states are live. The charts are drawn in Node
- * (drawn-charts.ts): a browser gets them with the page.
+ * Maps processes to statecharts and finds their active states. The charts are drawn in Node (drawn-charts.ts) and
+ * sent with the page.
  */
 import type { AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import { Digest } from '../model/data/digest.ts';
@@ -12,7 +12,7 @@ export type DrawnCharts = Readonly<Record<string, string>>;
 
 const keys = new WeakMap<AnyStateMachine, string>();
 
-/** The same for machines with the same states and ways, so that a page never shows the chart of another machine. */
+/** Equal for machines with the same states and transitions, so that a page never shows another machine's chart. */
 export function chartKey(machine: AnyStateMachine): string {
   const known = keys.get(machine);
   if (known !== undefined) return known;
@@ -23,7 +23,7 @@ export function chartKey(machine: AnyStateMachine): string {
   return key;
 }
 
-/** The ids of the innermost live states: several, where states are parallel. */
+/** The ids of the active leaf states; several for parallel states. */
 export function liveStates({ root }: AnyStateMachine, value: StateValue): readonly string[] {
   return innermost(root as AnyStateNode, value);
 }

@@ -1,4 +1,4 @@
-/** Offers: the decisions that are possible now, each with its effects. */
+/** Offers: the enabled decisions, each with its effects. */
 
 import { readsClock } from '../checker/timed/timed-nodes.ts';
 import {
@@ -25,10 +25,7 @@ export interface Offer {
   readonly next: Visit;
 }
 
-/**
- * All possible decisions, ordered by kind. A crash in the middle of a step is one offer for each point at
- * which it can strike.
- */
+/** All enabled decisions, ordered by kind. A crash in the middle of a step is one offer per crash point. */
 export function offersOf(session: ExplorerSession): readonly Offer[] {
   const { instance, settings } = session;
   const { state } = here(session);

@@ -19,7 +19,7 @@ export interface SystemExport {
 
 const here = fileURLToPath(new URL('.', import.meta.url));
 
-/** The bundler finds `counterpoint` in the same form as this process: sources, their compiled copy, or a package. */
+/** The bundler resolves `counterpoint` as this process does: to the sources, their compiled copy, or the package. */
 const conditions = {
   src: ['counterpoint-source', 'module'],
   '.compiled': ['counterpoint-compiled', 'module'],
@@ -41,7 +41,7 @@ export async function explorerPage(
   const script = inHtml(await bundled(system, { ...options, charts }));
   const policy = [
     "default-src 'none'",
-    // A search runs the same script in a worker, and compiles its core there.
+    // A search runs the same script in a worker, and compiles WebAssembly there.
     `script-src '${hashOf(script)}' 'wasm-unsafe-eval'`,
     'worker-src blob:',
     `style-src '${hashOf(pageStyle)}'`,
@@ -86,8 +86,8 @@ async function bundled({ from, name }: SystemExport, options: InPageOptions): Pr
 }
 
 /**
- * The system of a user shares this package and its XState with the explorer, wherever its module lies. Addresses
- * of files are imports that Node knows and the bundler does not.
+ * Resolves `counterpoint` and `xstate` to the explorer's own copies, wherever the user's module is. Also resolves
+ * `file:` URLs, which the bundler does not support.
  */
 const resolving: Plugin = {
   name: 'resolving',
@@ -100,7 +100,7 @@ const resolving: Plugin = {
   },
 };
 
-/** A script within HTML must not contain what ends or comments out a script. */
+/** Escapes the sequences that would end or comment out an inline script. */
 function inHtml(script: string): string {
   return script.replaceAll('<!--', '\\x3C!--').replaceAll(/<\/(script)/gi, '<\\/$1');
 }

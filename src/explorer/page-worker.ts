@@ -1,7 +1,4 @@
-/**
- * The searches of a page without a server: its own script runs once more, in a worker, and checks there while the page
- * goes on.
- */
+/** Runs the searches of a standalone page in a Web Worker, which loads the page's own script. */
 import { check, type Progress } from '../checker/index.ts';
 import { type AnySystem, isUserMistake, UserMistake } from '../model/index.ts';
 import type { Found, Searcher, SearchQuestion } from './search.ts';
@@ -11,7 +8,7 @@ type Said =
   | { readonly kind: 'found'; readonly found: Found }
   | { readonly kind: 'failed'; readonly sentence: string; readonly isMistake: boolean };
 
-/** What is used of the browser, whose types are not those of this package. */
+/** The browser APIs used here. This folder is compiled without DOM types. */
 interface Browser {
   readonly document?: { readonly currentScript?: { readonly textContent: string } | null };
   readonly Worker: new (url: string) => PageWorker;
@@ -33,7 +30,7 @@ export const isInWorker = (): boolean => browser.document === undefined;
 
 const everyMs = 200;
 
-/** In the worker: checks what the page asks. */
+/** In the worker: runs the checks that the page requests. */
 export function answerPage(system: AnySystem): void {
   browser.onmessage = ({ data: question }) => {
     let toldAt = 0;
@@ -55,7 +52,10 @@ export function answerPage(system: AnySystem): void {
   };
 }
 
-/** In the page: to be called while its script runs for the first time, whose text the workers get. */
+/**
+ * In the page: call this during the script's initial evaluation, when `currentScript` has the source for the
+ * workers.
+ */
 export function pageSearcher(): Searcher {
   const script = browser.document?.currentScript?.textContent ?? '';
   return (question, told) => {

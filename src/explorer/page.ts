@@ -82,7 +82,7 @@ const recorded = region(
     '<p class="faint" id="recorded-states"></p>',
 );
 
-/** Markup that brings the style and the script: from the server, or in the page itself. */
+/** The markup that loads or inlines the style and the script. */
 export interface PageParts {
   readonly head: string;
   readonly end: string;

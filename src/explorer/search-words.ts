@@ -1,20 +1,20 @@
-/** What a search from the present state has found, in sentences. */
+/** Describes the result of a search from the current state. */
 import type { CheckedProperty, CheckResult, Progress } from '../checker/index.ts';
 import type { FullScope, RunFile } from '../model/index.ts';
 import type { FaultCount } from '../model/system/state.ts';
 
-/** The answer about one property. */
+/** The result for one property. */
 export interface Answer {
   readonly name: string;
   readonly status: 'holds' | 'violated' | 'open';
-  /** The word beside the name. */
+  /** The verdict, as shown after the name. */
   readonly word: string;
   readonly note: string;
-  /** The run that shows it, if there is one. */
+  /** The counterexample or witness, if there is one. */
   readonly run: RunFile | undefined;
 }
 
-/** What was decided. `position`: how many steps come before the search. */
+/** The decided properties. `position` is the number of steps before the search. */
 export function answersOf({ properties }: CheckResult, position: number): readonly Answer[] {
   return properties
     .filter((one) => !isLeftOpen(one))
@@ -25,7 +25,7 @@ function isLeftOpen({ verdict, reason }: CheckedProperty): boolean {
   return verdict === 'unknown' && reason === 'unfinished';
 }
 
-/** What was not decided, and why. */
+/** The undecided properties, with reasons. */
 export function notesOf(result: CheckResult): readonly string[] {
   const { properties, notAsked, merged, scope, verdict } = result;
   const open = properties.filter(isLeftOpen).map(({ name }) => name);
@@ -112,7 +112,7 @@ function wayWords(run: RunFile | undefined, position: number): string {
   return steps === 1 ? 'one more step leads there' : `${steps} more steps lead there`;
 }
 
-/** The answer as a whole. `isAhead`: whether the steps of a violation are ahead on the path. */
+/** The overall result. `isAhead`: whether the counterexample was appended to the path. */
 export function resultWords(result: CheckResult, position: number, isAhead: boolean): string {
   const states = `${grouped(result.distinct)} ${result.distinct === 1 ? 'state' : 'states'}`;
   const worst = nearestViolation(result);
@@ -131,7 +131,7 @@ export function resultWords(result: CheckResult, position: number, isAhead: bool
   return `No run from here violates ${what}: ${states} can follow, and all were visited.`;
 }
 
-/** The violation with the shortest way. */
+/** The violation with the shortest counterexample. */
 export function nearestViolation({ properties }: CheckResult): CheckedProperty | undefined {
   return properties
     .filter(({ verdict, counterexample }) => verdict === 'violated' && counterexample !== undefined)
@@ -147,11 +147,11 @@ export function progressWords({ distinct, depth }: Progress): string {
   return `${grouped(distinct)} states, up to ${steps} ${steps === 1 ? 'step' : 'steps'} from here`;
 }
 
-/** What the search may still do, given the faults that have happened: `1 more restart, no more crashes, loss`. */
+/** The remaining fault budget of the search: `1 more restart, no more crashes, loss`. */
 export function remainingWords(scope: FullScope, faults: FaultCount): string {
   const left = (Object.keys(names) as (keyof FaultCount)[]).flatMap((name) => {
     const [one, many] = names[name];
-    // The page offers crashes and cuts, so it says where the search leaves them out.
+    // The page offers crashes and partitions, so it says when the search excludes them.
     if (scope[name] + faults[name] === 0 && name !== 'crashes' && name !== 'partitions') return [];
     const rest = Math.max(0, scope[name] - faults[name]);
     const more = faults[name] > 0 ? 'more ' : '';

@@ -1,6 +1,6 @@
 /**
- * A search from the present state: what it is asked, and how a violation becomes a continuation of the path. The
- * search itself runs elsewhere, in a thread of the server or in a worker of the page.
+ * Builds the query for a search from the current state, and appends its counterexample to the path. The search
+ * itself runs in a worker thread or a Web Worker.
  */
 import type { CheckOptions, CheckResult, Progress } from '../checker/index.ts';
 import { type Decision, type RunFile, type State, stateDigest } from '../model/index.ts';
@@ -14,7 +14,7 @@ export type SearchQuestion = Pick<
   'parameters' | 'operations' | 'workload' | 'timing' | 'scope' | 'after' | 'properties'
 >;
 
-/** The result; or, where it was ended without one, how far it had come. */
+/** The result, or the progress so far if the search ended without one. */
 export type Found =
   | { readonly result: CheckResult }
   | { readonly at: Progress; readonly because: 'stopped' | 'memory' };
@@ -24,10 +24,10 @@ export interface Search {
   stop(): void;
 }
 
-/** Begins a search, and tells of its progress. */
+/** Starts a search, which reports its progress. */
 export type Searcher = (question: SearchQuestion, told: (progress: Progress) => void) => Search;
 
-/** The question whether a property can be violated after the path so far; of all of them without a name. */
+/** The query for a violation of the property after the current path. Without a name, all properties are checked. */
 export function questionFrom(session: ExplorerSession, property?: string): SearchQuestion {
   const { instance, bounds, settings, loaded, startIndex } = session;
   const { operations, workload } = loaded?.file.header ?? {};
@@ -48,8 +48,8 @@ function decisionsOf({ path, position }: ExplorerSession): readonly Decision[] {
 }
 
 /**
- * How many equal messages must be allowed in flight for the check to take the same path; undefined where the default
- * does. A path on which an equal message was left out is only the same with the same bound.
+ * The bound on equal messages in flight under which the checker follows the same path; undefined if the default
+ * works. A path on which a duplicate was discarded needs exactly the same bound.
  */
 function copiesOf(session: ExplorerSession): number | undefined {
   const { instance, copies, scope, path, position, startIndex } = session;
@@ -60,7 +60,7 @@ function copiesOf(session: ExplorerSession): number | undefined {
     try {
       for (const decision of decisionsOf(session)) ({ state } = apply(instance, state, decision));
     } catch {
-      // Where a queue holds one more message, another one comes first.
+      // With one more message in a queue, a different one would be delivered first.
       return copies;
     }
     if (stateDigest(instance, state) !== stateDigest(instance, here)) return copies;
@@ -75,7 +75,7 @@ function mostEqual({ flight }: State): number {
   return Math.max(0, ...counts);
 }
 
-/** The session at the same place, with the rest of the run ahead of it. */
+/** The session at the same position, with the rest of the run as its future. */
 export function ahead(session: ExplorerSession, run: RunFile): ExplorerSession {
   const { path, position, instance, copies } = session;
   const rest = run.decisions.slice(position);

@@ -1,6 +1,6 @@
 /**
- * The explorer server: one session in memory and one page, reachable only on 127.0.0.1. It refuses requests
- * that a foreign web page could cause, by their Host, Origin and content type.
+ * The explorer's HTTP server: one in-memory session, on 127.0.0.1 only. It checks Host, Origin and content type to
+ * reject cross-site requests.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -130,7 +130,7 @@ function answering(conversation: Conversation) {
   };
 }
 
-/** Refuses host names that resolve to this computer, and forms on foreign pages. */
+/** Guards against DNS rebinding and cross-site request forgery. */
 function refuseForeign({ headers }: IncomingMessage, port: number): void {
   const own = [`127.0.0.1:${port}`, `localhost:${port}`];
   if (headers.host === undefined || !own.includes(headers.host))
@@ -141,7 +141,7 @@ function refuseForeign({ headers }: IncomingMessage, port: number): void {
 }
 
 const bodyBytesMax = 16_384;
-/** A run file of some ten thousand decisions. */
+/** Enough for a run file with tens of thousands of decisions. */
 const runBytesMax = 5_000_000;
 
 async function bodyOf(
@@ -185,7 +185,7 @@ const policy = [
 ].join('; ');
 
 function headersOf(type: string, name?: string): Record<string, string> {
-  // A diagram that is opened alone needs its own colours.
+  // A diagram that is opened on its own needs its inline styles.
   const isPicture = type === 'image/svg+xml';
   return {
     'content-type': `${type}; charset=utf-8`,
@@ -202,7 +202,7 @@ function failed(response: ServerResponse, error: unknown): void {
   const status = isRefusal ? error.status : 500;
   const words = error instanceof Error ? error.message : String(error);
   const { body, type } = json(status, { error: words });
-  // The rest of a refused body is not read.
+  // The rest of a rejected body is not read.
   response.writeHead(status, { ...headersOf(type), connection: 'close' });
   response.end(body);
 }

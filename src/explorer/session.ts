@@ -1,6 +1,6 @@
 /**
- * A session of the explorer: a path of decisions from the first state, and the present position on it. A
- * session is an immutable value: each step returns a new one, and going back returns to an old one.
+ * An explorer session: a path of decisions from the initial state, and the current position on it. Sessions are
+ * immutable: each step returns a new one.
  */
 
 import { canonical } from '../model/data/plain-data.ts';
@@ -59,20 +59,20 @@ export interface ExplorerSession {
   readonly scope: FullScope;
   /** The bounds of the scope that were given; the others have the defaults. */
   readonly bounds: Readonly<Record<string, unknown>>;
-  /** Identical copies of a message kept in flight at most; undefined in simulated runs. */
+  /** The maximum number of equal messages in flight; undefined for simulated runs. */
   readonly copies: number | undefined;
-  /** The index of the system's start. */
+  /** The index of the system's initial state. */
   readonly startIndex: number;
-  /** What the nodes did when they started. */
+  /** The effects of starting the nodes. */
   readonly start: readonly Executed[];
   /** The run file that the session began with, and its path. */
   readonly loaded: LoadedRun | undefined;
   /** Never empty. Entries after the position can be redone. */
   readonly path: readonly Visit[];
   readonly position: number;
-  /** Where the cycle of an endless execution begins that a search has found. */
+  /** The start of the cycle, if a search has found a lasso. */
   readonly cycle?: Visit | undefined;
-  /** Another run of the system, to compare with; its path is whole. */
+  /** A second run of the system, to compare with. */
   readonly other?: { readonly name: string; readonly session: ExplorerSession } | undefined;
   readonly settings: Settings;
 }
@@ -171,7 +171,7 @@ export function visit(
   return { entry: atUs === undefined ? entry : { atUs, ...entry }, state: step.state };
 }
 
-/** The present position. */
+/** The visit at the current position. */
 export function here({ path, position }: ExplorerSession): Visit {
   const current = path[position];
   if (current === undefined) throw new Error('invariant broken: the session stands nowhere');
@@ -193,12 +193,12 @@ export function applied(session: ExplorerSession, decision: Decision): ExplorerS
   return { ...session, path: [...path.slice(0, position + 1), next], position: position + 1 };
 }
 
-/** Back by one decision; the first state stays the first. */
+/** Goes back one decision, unless the session is in the initial state. */
 export function undone(session: ExplorerSession): ExplorerSession {
   return { ...session, position: Math.max(0, session.position - 1) };
 }
 
-/** Forward by one decision that was taken back. */
+/** Goes forward by one undone decision. */
 export function redone(session: ExplorerSession): ExplorerSession {
   return { ...session, position: Math.min(session.path.length - 1, session.position + 1) };
 }

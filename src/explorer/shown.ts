@@ -1,4 +1,4 @@
-/** Everything that the page shows of a session, as one JSON document with all texts. */
+/** The view model: everything that the page shows of a session, as one JSON document. */
 
 import { describeDistribution } from '../model/data/distribution.ts';
 import {
@@ -36,7 +36,7 @@ import { hasFewCuts, type Offer, offersOf, wholeStep } from './offers.ts';
 import { told } from './save.ts';
 import { type ExplorerSession, here, isOnLoadedPath, leftAt } from './session.ts';
 
-/** How many steps of the history are sent before and after the present one. */
+/** How many steps of the history are sent before and after the current one. */
 const historyReach = 150;
 /** How many paragraphs of the story are sent. */
 const storyReach = 120;
@@ -97,7 +97,7 @@ function recordedOf({ loaded }: ExplorerSession) {
   return { reason, divergesAt, ...describeRecordedRun(loaded.file, recordedVerdict) };
 }
 
-/** Whether everything is settled or blocked for a good reason, in the words of the system. */
+/** Whether the system has settled or is blocked, with its own reason. */
 function endingOf({ instance, path, position }: ExplorerSession) {
   const { settled, blocked } = instance.system;
   const view = viewOf(instance, here({ path, position } as ExplorerSession).state);
@@ -259,7 +259,7 @@ function storyOf(session: ExplorerSession): Pick<Telling, 'opening' | 'paragraph
   };
 }
 
-/** The offers of a session and what the page shows of it. */
+/** The offers of a session and its view model. */
 export function present(session: ExplorerSession) {
   const offers = offersOf(session);
   return { offers, shown: shownSession(session, offers) };

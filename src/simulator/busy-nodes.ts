@@ -1,4 +1,4 @@
-/** Events wait while their node writes to its disk, is paused, or is slow and processes another event. */
+/** Defers the events of a node while it writes to its disk, is paused, or is slow and busy with another event. */
 import { isHeld } from '../model/node/node.ts';
 import type { Execution } from './execution.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
@@ -34,7 +34,7 @@ export class BusyNodes {
     this.#timeline = timeline;
   }
 
-  /** To be called with each event first: if a slow node was processing it, the node is free now. */
+  /** Call this first for each event. If a slow node was processing the event, the node becomes free. */
   take(pending: Pending): void {
     this.#isProcessed = this.#endsProcessing(pending);
   }
@@ -69,8 +69,8 @@ export class BusyNodes {
   }
 
   /**
-   * To be called after each event: events that came while the node was busy come now. They wait again if the
-   * node still cannot process them.
+   * Call this after each event. Releases the events that were deferred while the node was busy; they are deferred
+   * again if it still is.
    */
   free(): void {
     const schedule = this.#freed;
@@ -78,7 +78,7 @@ export class BusyNodes {
     if (schedule !== undefined && schedule.waiting.length > 0) this.#planner.release(schedule);
   }
 
-  /** After a pause, waiting messages and overdue timers come in random order of the two groups. */
+  /** After a pause, delivers deferred messages and overdue timers. Which group comes first is random. */
   resume(schedule: NodeSchedule): void {
     const timers = schedule.waiting.filter(({ kind }) => kind === 'timer');
     const others = schedule.waiting.filter(({ kind }) => kind !== 'timer');

@@ -1,22 +1,22 @@
 /**
- * Spontaneous choices in time. The choices that open together are alternatives: one of them is drawn by
- * weight and comes after its delay. Choices that open while it is awaited are another draw, and the two
- * race; what has closed by the time it comes falls away.
+ * Schedules nondeterministic choices. Choices that become enabled together are alternatives: one is drawn by weight
+ * and fires after its delay. Choices enabled meanwhile get a draw of their own, and the two race. A choice that is
+ * disabled before it fires is cancelled.
  */
 import type { EventObject } from 'xstate';
 import type { Address } from '../model/machine/effects.ts';
 import type { Choice } from '../model/machine/process.ts';
 import type { Streams } from './random.ts';
 
-/** A drawn choice that has not come yet. */
+/** A drawn choice that has not fired yet. */
 export interface AwaitedChoice {
   readonly process: Address;
   readonly event: EventObject;
-  /** The alternatives among which it was drawn, itself included. One that closes is none any more. */
+  /** The alternatives of the draw that are still enabled, including this one. */
   among: readonly EventObject[];
 }
 
-/** The awaited choices of one node. A class, since its identity matters: a crash empties it. */
+/** The scheduled choices of one node. A crash clears them. */
 export class AwaitedChoices {
   readonly #awaited = new Map<Address, AwaitedChoice[]>();
 
@@ -24,7 +24,7 @@ export class AwaitedChoices {
     return this.#awaited.get(choice.process)?.includes(choice) === true;
   }
 
-  /** It has come, or fallen away. */
+  /** Removes a choice that has fired or was cancelled. */
   remove(choice: AwaitedChoice): void {
     const others = this.#awaited.get(choice.process)?.filter((other) => other !== choice) ?? [];
     this.#awaited.set(choice.process, others);
@@ -35,8 +35,8 @@ export class AwaitedChoices {
   }
 
   /**
-   * Draws among the open choices of a process that no awaited draw is about; undefined when there are
-   * none. Draws whose choice has closed fall away first, and their alternatives are drawn again.
+   * Draws among the enabled choices of a process that no earlier draw covers; undefined if there are none. Draws
+   * whose choice is disabled are cancelled first, and their alternatives are drawn again.
    */
   next(
     process: Address,
@@ -56,7 +56,7 @@ export class AwaitedChoices {
   }
 }
 
-/** One of the choices, by weight; nothing is drawn where there is only one. */
+/** A weighted random choice. A single choice consumes no random number. */
 export function drawByWeight(process: Address, open: readonly Choice[], streams: Streams): Choice {
   const [first] = open;
   if (first === undefined) throw new Error('invariant broken: there is no open choice');

@@ -1,21 +1,21 @@
 /**
- * The clock of a node, as far as it differs from virtual time. Timers watch what has elapsed, which jumps
- * and drift change; a reading shows an offset besides. All in whole microseconds.
+ * A node's clock, relative to virtual time, in whole microseconds. Timers use the elapsed time, which jumps and
+ * drift affect. A reading also includes the offset.
  */
 export class NodeClock {
   readonly #time: () => number;
-  /** What it shows beside what has elapsed. */
+  /** The difference between a reading and the elapsed time. */
   offset = 0;
   #since = 0;
   #settled = 0;
   #rate = 1;
 
-  /** `time` tells virtual time. */
+  /** `time` returns the current virtual time. */
   constructor(time: () => number) {
     this.#time = time;
   }
 
-  /** What has elapsed on this clock. */
+  /** The elapsed time on this clock. */
   get elapsed(): number {
     return Math.round(this.#settled + (this.#time() - this.#since) * this.#rate);
   }
@@ -24,7 +24,7 @@ export class NodeClock {
     return this.elapsed + this.offset;
   }
 
-  /** The virtual time, not before now, at which so much will have elapsed. */
+  /** The virtual time at which this clock reaches `elapsed`, or now if it already has. */
   when(elapsed: number): number {
     const left = Math.ceil((elapsed - this.#settled) / this.#rate);
     return Math.max(this.#time(), this.#since + left);

@@ -1,4 +1,4 @@
-/** Goals that a run has lost: nothing more can happen, and they are not there. */
+/** Liveness violations that a single run can show: it deadlocks or terminates before a goal is reached. */
 import { enabledDecisions } from '../model/relation/enabled.ts';
 import { kindOf, natureOf } from '../model/relation/kinds.ts';
 import { viewOf } from '../model/relation/state-view.ts';
@@ -8,7 +8,7 @@ import { fullScope } from '../model/system/scope.ts';
 import type { State } from '../model/system/state.ts';
 import type { View } from '../model/system/view.ts';
 
-/** Whether no step is left but a fault or a repair, whatever timers do. Without `isAsked` no operation starts. */
+/** Whether only faults and repairs are enabled, under any timing. Without `isAsked`, new operations do not count. */
 export function isDeadEnd(instance: Instance, state: State, isAsked = true): boolean {
   const scope = fullScope({}, {}, instance.network);
   const moves = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
@@ -18,7 +18,7 @@ export function isDeadEnd(instance: Instance, state: State, isAsked = true): boo
   });
 }
 
-/** The goals that are lost in the state. What is claimed only without faults or under a timing is left to the checker. */
+/** The goals that are unreachable from the state. Properties with `claimedUnder` are left to the checker. */
 export function lostGoals(instance: Instance, state: State): readonly Property[] {
   const end = viewOf(instance, state);
   const missed = instance.properties.filter(
@@ -32,7 +32,7 @@ export function lostGoals(instance: Instance, state: State): readonly Property[]
   return missed.length > 0 && isDeadEnd(instance, state) ? missed : [];
 }
 
-/** The properties of endless executions that a run can violate: by ending before their goal. */
+/** The temporal properties that a run violates if it terminates before their goal. */
 export function goalsToCome(instance: Instance): readonly TemporalProperty[] {
   return (instance.properties as readonly Property[]).filter(
     (one): one is TemporalProperty => isTemporal(one) && one.claimedUnder === undefined,
@@ -40,8 +40,8 @@ export function goalsToCome(instance: Instance): readonly TemporalProperty[] {
 }
 
 /**
- * Whether the goal is still to come after this state, so that a run that ends here violates the property. `wasOpen`:
- * whether it was before; undefined in the first state.
+ * Whether the goal is still pending after this state, so that a run that ends here violates the property. `wasOpen`
+ * is the result for the previous state, and undefined for the initial one.
  */
 export function isOpenAfter(
   property: TemporalProperty,

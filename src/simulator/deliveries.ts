@@ -1,4 +1,4 @@
-/** Messages that arrive: each is delivered, perhaps twice, or dropped, held back, or waits for its node. */
+/** Handles arriving messages: each is delivered, duplicated, dropped, held, or deferred until its node is free. */
 import type { NodeState, RoutedEnvelope } from '../model/node/node.ts';
 import type { ActingDecision, DropCause } from '../model/relation/decision.ts';
 import { idleReason } from '../model/relation/idle.ts';

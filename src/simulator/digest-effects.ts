@@ -1,4 +1,4 @@
-/** How effects enter the digest of a run: by what they are, cheaply, since every event pays for it. */
+/** Mixes effects into the digest of a run. This is on the hot path. */
 import type { Digest } from '../model/data/digest.ts';
 import { shortName } from '../model/machine/timers.ts';
 import type { Executed } from '../model/node/node.ts';

@@ -1,7 +1,4 @@
-/**
- * The event queue: a binary heap ordered by time, ties broken by the order of pushing. A class, since
- * its identity matters: there is one a run, and it changes.
- */
+/** The event queue: a binary min-heap ordered by time, with ties broken by insertion order. */
 export interface Timed {
   /** Virtual time in whole microseconds. */
   readonly at: number;
@@ -26,7 +23,7 @@ export class EventQueue<T extends Timed> {
     while (hole > 0) {
       const parent = (hole - 1) >> 1;
       const above = heap[parent] as T;
-      // The pushed event has the highest sequence, so that at equal times it stays below.
+      // The new event has the highest sequence number, so it stays below events with the same time.
       if (above.at <= event.at) break;
       heap[hole] = above;
       order[hole] = order[parent] as number;

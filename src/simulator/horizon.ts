@@ -1,4 +1,4 @@
-/** The horizon of a run, and what is planned beyond it. */
+/** The horizon (time limit) of a run, and what is planned after it. */
 import type { NodeId } from '../model/machine/effects.ts';
 import { isHeld, runningAt } from '../model/node/node.ts';
 import { nextOperation } from '../model/relation/node-step.ts';
@@ -8,23 +8,23 @@ import type { Instance } from '../model/system/instance.ts';
 import type { State } from '../model/system/state.ts';
 import type { RunSettings } from './run-settings.ts';
 
-/** What a run that reached its horizon was still to do, as the end of a sentence about it. */
+/** A fault or operation that was still pending at the horizon. */
 export interface Unstarted {
   readonly what: string;
-  /** The node that is to do it is paused until the end: a later horizon changes nothing. */
+  /** Its node is paused until the end, so a later horizon would not help. */
   readonly isPaused: boolean;
 }
 
-/** Something that a run is asked to do at a time of its own. */
+/** A fault or operation with a scheduled time. */
 interface Planned {
-  /** As the end of a sentence about a run that ended before it. */
+  /** A description that completes the sentence "the run ended before ...". */
   readonly what: string;
   readonly atMs: number;
 }
 
 /**
- * The horizon of a run for which nobody asked for one. It is that of the scenario, or the default; where
- * something is planned later, the run goes on for as long after that.
+ * Extends the default or scenario horizon: if something is planned later, the run lasts that long after it. Used
+ * only if the caller gave no horizon.
  */
 export function reachingAll(settings: RunSettings): RunSettings {
   const last = lastPlanned(settings);
@@ -34,8 +34,8 @@ export function reachingAll(settings: RunSettings): RunSettings {
 }
 
 /**
- * What a run that reached its horizon was still to do: the last thing with a time of its own, or else an
- * operation that its process could have started.
+ * What was pending at the horizon: the last scheduled fault or operation, or else an operation that could have
+ * started.
  */
 export function beyondHorizon(
   settings: RunSettings,
@@ -90,7 +90,7 @@ function beginningOf(fault: Fault): readonly Planned[] {
   return [{ what: `the fault "${fault.fault}"${where} at ${atMs} ms`, atMs }];
 }
 
-/** An operation without a time of its own comes at the earliest after all the pauses before it. */
+/** The earliest start of an operation without a time is the sum of the pauses before it. */
 function operationsIn(operations: readonly PlannedOperation[]): readonly Planned[] {
   const pauses = new Map<string, number>();
   return operations.map(({ process, operation: { type }, atMs, afterMs = 0 }) => {

@@ -1,6 +1,6 @@
 /** The simulator: `counterpoint/simulator`. */
 export { catalogue, faultKinds } from './faults/catalogue.ts';
-// The names with `Weather` are those of earlier releases.
+// The `Weather` names are aliases from earlier releases.
 export {
   type PresetSettings,
   type PresetSettings as PresetWeather,

@@ -1,4 +1,4 @@
-/** Judging a run: the safety properties, in each of its states. */
+/** Evaluates the safety properties in each state of a run. */
 
 import { frozen } from '../model/data/plain-data.ts';
 import { frozenNode, StateView } from '../model/relation/state-view.ts';
@@ -15,19 +15,17 @@ import { faultNames, type State } from '../model/system/state.ts';
 import { goalsToCome, isOpenAfter } from './dead-ends.ts';
 
 export interface Judge {
-  /** Judges the next state of the run; false as soon as a property of states or steps is violated. */
+  /** Evaluates the next state. Returns false once an invariant or a transition property is violated. */
   readonly judge: (state: State) => boolean;
-  /** The verdicts, with that on the history of the last state: one that is wrong stays wrong. */
+  /** The verdicts so far. Linearizability is checked only on the final history, since a violation is permanent. */
   readonly verdicts: () => readonly PropertyVerdict[];
-  /**
-   * The verdicts on properties of endless executions, if nothing more can happen after the last state. None after a fault.
-   */
+  /** The verdicts of the temporal properties, assuming that the run has terminated. Empty if a fault occurred. */
   readonly verdictsAtEnd: () => readonly PropertyVerdict[];
 }
 
 /**
- * Judges the safety properties in every state of a run. What only the set of all runs can show (always
- * possible) is left to the checker, and so is what is claimed without faults or under a timing.
+ * Evaluates the safety properties in every state of a run. `alwaysPossible` properties need all runs and are left to
+ * the checker, as are properties with `claimedUnder`.
  */
 export function judgeOf(instance: Instance): Judge {
   const asked = instance.properties.filter(
@@ -40,7 +38,7 @@ export function judgeOf(instance: Instance): Judge {
   const violated = new Set<Property>();
   const exercised = new Set<Property>();
   const reached = new Set<Property>();
-  // Most steps leave no mark, and many predicates look at nothing but marks: their answer stays.
+  // Most steps emit no mark, and many predicates read only marks, so their result is cached.
   const answeredFor = new Map<Property, unknown>();
   const toCome = goalsToCome(instance);
   const open = new Map<Property, boolean>();
@@ -64,7 +62,8 @@ export function judgeOf(instance: Instance): Judge {
 
   return {
     judge(state) {
-      // A predicate that changes what it sees would change the run. Some states are enough to find it.
+      // A predicate that mutates the state would change the run. Freezing every power-of-two state is enough to
+      // catch it.
       if ((++states & (states - 1)) === 0) {
         frozen(state.observed);
         for (const node of state.nodes) frozenNode(node);

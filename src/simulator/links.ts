@@ -1,6 +1,6 @@
 /**
- * Links in time: when a message that is sent now arrives. A link is a server for its bytes, then a delay:
- * a message leaves when those before it have left and its own bytes are sent, and arrives a latency later.
+ * Computes arrival times. A link is a FIFO server followed by a delay: a message leaves after those before it and
+ * its own transmission time, and arrives one latency later.
  */
 import type { Distribution } from '../model/data/distribution.ts';
 import { suggestion, UserMistake } from '../model/data/errors.ts';
@@ -23,20 +23,20 @@ interface Link {
   readonly msPerByte: number;
   readonly capacity: number;
   readonly fifo: boolean;
-  /** When each message that has not left yet will have left, in microseconds. */
+  /** The departure times of the queued messages, in microseconds. */
   readonly leaving: number[];
   lastArrival: number;
 }
 
 type Sending = { readonly at: number; readonly overflows: boolean };
 
-/** The links of a run. A class, since it changes: what is on its way delays what comes after it. */
+/** The links of a run, with their transmission queues. */
 export class Links {
   readonly #instance: Instance;
   readonly #settings: RunSettings;
   readonly #streams: Streams;
   readonly #links: (Link | undefined)[] = [];
-  /** On a network of queues, when the last message of each queue arrives. */
+  /** On a FIFO network, the arrival time of the last message of each queue. */
   readonly #lastOfQueue = new Map<number, number>();
 
   constructor(instance: Instance, settings: RunSettings, streams: Streams) {
@@ -50,12 +50,12 @@ export class Links {
     return this.#settings.links.some(({ capacity }) => capacity !== undefined);
   }
 
-  /** `a->b`: what streams are named after. */
+  /** `a->b`: the name of the link's random streams. */
   name(source: number, target: number): string {
     return this.#link(source, target).name;
   }
 
-  /** When a message that is sent now arrives, or, where it finds the queue full, is found missing. */
+  /** The time at which a message sent now arrives, or is dropped if the link's queue is full. */
   send(envelope: RoutedEnvelope, now: number, faults?: LinkFaults): Sending {
     const { source, target } = envelope;
     const { network } = this.#instance;
@@ -93,7 +93,7 @@ export class Links {
     return leaves;
   }
 
-  /** Where order is promised, no message arrives before one that was sent earlier. */
+  /** On an ordered network, no message overtakes an earlier one. */
   #inOrder(envelope: RoutedEnvelope, link: Link, drawn: number): number {
     const { network, nodes } = this.#instance;
     if (isQueue(network)) {
@@ -121,7 +121,7 @@ export class Links {
 }
 
 const utf8 = new TextEncoder();
-/** Printable, as nearly all messages are, whose bytes are their characters. */
+/** Fast path: in printable ASCII, each character is one byte. */
 const isAscii = /^[ -~]*$/;
 
 /** The bytes of a message as declared, or else of its canonical JSON in UTF-8. */
@@ -129,7 +129,7 @@ export function bytesOf(
   message: Message,
   { messageBytes }: Pick<RunSettings, 'messageBytes'>,
 ): number {
-  // A type may be called as a method of every object is, such as `constructor`.
+  // A message type may have the name of an inherited property, such as `constructor`.
   const declared = Object.hasOwn(messageBytes, message.type)
     ? messageBytes[message.type]
     : undefined;
@@ -164,8 +164,8 @@ function concerns(named: LinkRule['from'], node: NodeId): boolean {
 }
 
 /**
- * Throws a {@link UserMistake} for rules that name no node of the system or have illegal numbers, and for
- * a latency that leaves a node without a place.
+ * Throws a {@link UserMistake} for a link rule with an unknown node or an invalid number, and for a latency that
+ * assigns no region to a node.
  */
 export function refuseBadLinks(instance: Instance, settings: RunSettings): void {
   const { latency, links, messageBytes } = settings;

@@ -1,16 +1,16 @@
-/** What the verdicts of a property in many runs amount to. */
+/** Combines the verdicts of each property over many runs. */
 import type { PropertyVerdict } from '../model/system/property.ts';
 
 export interface MergedVerdicts {
   readonly add: (properties: readonly PropertyVerdict[]) => void;
   /**
-   * In the order of the system's properties; those that no run judges are left out. If runs that were asked for are
-   * missing, what was not violated is not known to hold in all of them.
+   * In declaration order, without the properties that no run evaluated. If some requested runs are missing, `holds`
+   * becomes `unknown`.
    */
   readonly verdicts: (isWhole?: boolean) => readonly PropertyVerdict[];
 }
 
-/** One violation is one; what is to be reached is reached once it was in one run. */
+/** A property is violated if any run violates it. A `reachable` property holds if any run reaches it. */
 export function mergeVerdicts(properties: readonly { readonly name: string }[]): MergedVerdicts {
   const merged = new Map<string, PropertyVerdict>();
   return {

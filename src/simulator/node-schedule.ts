@@ -1,4 +1,4 @@
-/** The schedule of a node: its timers, its current write, events that wait for it, and its planned crashes. */
+/** The simulator's state for one node: timers, the current write, deferred events and planned crashes. */
 import type { Address } from '../model/machine/effects.ts';
 import type { CrashFault } from '../model/situation/faults.ts';
 import { AwaitedChoices } from './choosing.ts';
@@ -8,11 +8,11 @@ import type { Pending, PendingTimer } from './pending.ts';
 import type { NodeFacts } from './prepared.ts';
 
 export interface NodeSchedule extends NodeFacts {
-  /** Counts crashes. An event of an earlier life is void. */
+  /** The incarnation number: it counts crashes. Events of an earlier incarnation are ignored. */
   life: number;
   /** By process and timer. */
   readonly timers: Map<Address, Map<string, PendingTimer>>;
-  /** Events that came while the node could not handle them. */
+  /** Events that are deferred until the node is free. */
   waiting: Pending[];
   /** The end of the current forced write. */
   writing: Pending | undefined;
@@ -22,11 +22,11 @@ export interface NodeSchedule extends NodeFacts {
   readonly operating: Set<number>;
   /** Crashes at a point that the node has not reached. */
   crashes: readonly WatchedCrash[];
-  /** How much of the unforced end of the log the next restart finds. */
+  /** How much of the unforced log tail survives until the next restart. */
   tail: CrashFault['tail'];
   /** Whether the node is down only because of its disk: a write failed, or the restart could not read. */
   awaitsDisk: boolean;
-  /** Only for a node whose clock has been wrong. */
+  /** Present only after a clock fault. */
   clock: NodeClock | undefined;
 }
 
@@ -53,10 +53,7 @@ export function newSchedule(facts: NodeFacts): NodeSchedule {
   };
 }
 
-/**
- * Removes what a crash destroys. Messages that waited for the node find it down, and so does the message in
- * processing, which is returned.
- */
+/** Clears the volatile state, and returns the event being processed. Deferred messages stay, to be dropped. */
 export function clearAfterCrash(schedule: NodeSchedule): Pending | undefined {
   const { handling } = schedule;
   schedule.life++;

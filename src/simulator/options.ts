@@ -1,4 +1,4 @@
-/** What a run is asked, and what it answers. */
+/** The options and the result of a run. */
 
 import type { Distribution } from '../model/data/distribution.ts';
 import { constant, uniform } from '../model/data/distribution.ts';
@@ -16,17 +16,17 @@ import type { Histograms } from './metrics/durations.ts';
 import type { Metrics } from './metrics/metrics.ts';
 import type { Seed } from './random.ts';
 
-/** How a run is driven. Only the seed is required. */
+/** The options of a run. Only the seed is required. */
 export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly seed: Seed;
   /** One of the system's scenarios by name. Default: the first that the system declares, if any. */
   readonly scenario?: string;
   readonly parameters?: TParameters;
-  /** Faults beside those of the scenario. */
+  /** Faults in addition to those of the scenario. */
   readonly faults?: Schedule;
   /** The operations to start, in place of those of the scenario and of the processes. */
   readonly operations?: Workload;
-  /** Or loops that generate the operations. */
+  /** Alternatively, loops that generate the operations. */
   readonly workload?: Loops;
   readonly latency?: Latency;
   /** Rules for single links, after those of the scenario. */
@@ -35,21 +35,21 @@ export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly forceLatency?: Distribution;
   readonly think?: Distribution;
   /**
-   * Virtual time at which the run ends at the latest, in ms. Default: that of the scenario, or 10,000; where
-   * a fault or an operation is planned later, as long after it.
+   * The limit of virtual time, in ms. Default: that of the scenario, or 10,000. If a fault or an operation is
+   * planned later, the default counts from then.
    */
   readonly horizonMs?: number;
   /** What to keep of the run. `true` is `full`, and `false`, the default, is `off`. */
   readonly trace?: boolean | TraceLevel;
-  /** An operation without an answer for longer counts against availability, in ms. Default 1,000. */
+  /** The response deadline for the availability metrics, in ms. Default 1,000. */
   readonly answerWithinMs?: number;
-  /** Where to count durations; without it metrics have no percentiles. */
+  /** Histograms for durations. Without them, the metrics have no percentiles. */
   readonly histograms?: Histograms;
-  /** Is told what happens while the run goes on. It changes nothing of the run. */
+  /** Receives events during the run. It cannot affect the run. */
   readonly listener?: RunListener;
 }
 
-/** Every field of the options, so that a misspelt one can be refused. */
+/** All option names, so that unknown ones are rejected. */
 export const runOptionFields: FieldsOf<RunOptions> = {
   seed: true,
   scenario: true,
@@ -69,17 +69,17 @@ export const runOptionFields: FieldsOf<RunOptions> = {
   listener: true,
 };
 
-/** Hears what happens in a run. Times are virtual, in microseconds. */
+/** Receives the events of a run. Times are virtual, in microseconds. */
 export interface RunListener {
-  /** A process sent a message, wrote a record or left a mark. */
+  /** A process sent a message, wrote a record or emitted a mark. */
   readonly effect?: (effect: Executed, node: NodeId, atUs: number) => void;
-  /** A node crashed: what its processes kept in memory is lost. */
+  /** A node crashed and lost its volatile state. */
   readonly crashed?: (node: NodeId, atUs: number) => void;
-  /** A node answers again, or no longer: it is down or paused. */
+  /** A node became available, or unavailable because it is down or paused. */
   readonly isUp?: (node: NodeId, isUp: boolean, atUs: number) => void;
 }
 
-/** The settings when nothing says otherwise: a local network, a fast disk, no think time. */
+/** The default settings: a local network, a fast disk, no think time. */
 export const defaultSettings = {
   latency: uniform(5, 15),
   forceLatency: constant(2),
@@ -89,9 +89,9 @@ export const defaultSettings = {
 } as const;
 
 /**
- * How a run ended. *recovered*: nothing is left to wait for. *blocked*: something waits, and rightly so,
- * for the reason given. *stuck*: something waits although it could go on; only this is a violation.
- * *unknown*: the run ended too early to tell, or the system does not say when it has settled.
+ * How a run ended. *recovered*: all work is finished. *blocked*: a process waits for a valid reason, which is given.
+ * *stuck*: a process waits although it could make progress; only this is a violation. *unknown*: the run ended too
+ * early, or the system defines no `settled`.
  */
 export type Outcome = 'recovered' | 'blocked' | 'stuck' | 'unknown';
 
@@ -103,28 +103,28 @@ export interface Run {
   readonly parameters: Readonly<Record<string, string | number | boolean>>;
   readonly seed: Seed;
   readonly faults: Schedule;
-  /** The operations that were planned, where they are not those that the processes declare. */
+  /** The planned operations, unless they are those that the processes declare. */
   readonly operations: Workload | undefined;
-  /** The loops that generated the operations, where there are any. */
+  /** The loops that generated the operations, if any. */
   readonly workload: Loops | undefined;
-  /** Crashes whose point the run never reached: it says nothing about them. */
+  /** Crashes that did not happen because the run never reached their crash point. */
   readonly unreached: readonly CrashFault[];
   readonly verdict: Verdict;
   readonly outcome: Outcome;
   /** Why the run is blocked, or its outcome unknown. */
   readonly reason: string | undefined;
-  /** At the end a node was paused or too slow, or messages were held, so that the run could not go on. */
+  /** At the end, a paused or very slow node, or held messages, prevented progress. */
   readonly suspended: boolean;
   readonly properties: readonly PropertyVerdict[];
   readonly metrics: Metrics;
   /** Sixteen hexadecimal digits over every draw, decision and effect. */
   readonly digest: string;
-  /** Digest of the last state alone, which a replay must reach too. */
+  /** The digest of the final state, which a replay must reach too. */
   readonly stateDigest: string;
   readonly virtualMs: number;
   /** How much of the run was kept. */
   readonly traceLevel: TraceLevel;
-  /** The decisions, at level `full` with their effects; empty unless asked for. */
+  /** The decisions, with their effects at level `full`. Empty at level `off`. */
   readonly trace: readonly TraceEntry[];
   /** Effects of the nodes' first steps, before any decision. */
   readonly start: TraceEntry['effects'];

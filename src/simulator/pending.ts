@@ -1,4 +1,4 @@
-/** What the event queue of a simulation holds: things that will happen unless a step makes them void. */
+/** The events in a simulation's queue. Each happens unless an earlier step invalidates it. */
 import type { Address } from '../model/machine/effects.ts';
 import type { Timer } from '../model/machine/timers.ts';
 import type { RoutedEnvelope } from '../model/node/node.ts';
@@ -8,7 +8,7 @@ import type { Timed } from './event-queue.ts';
 import type { Occurrence } from './faults/active-faults.ts';
 import type { Cause } from './workload/asks.ts';
 
-/** An armed timer. What elapses, elapses on the clock of its node, in microseconds. */
+/** An armed timer. Its times are on its node's clock, in microseconds. */
 export interface PendingTimer extends Timed {
   readonly kind: 'timer';
   readonly node: number;
@@ -18,20 +18,20 @@ export interface PendingTimer extends Timed {
   readonly deadline: number;
 }
 
-/** A fault begins, ends, or, where it goes forth and back, turns. */
+/** A fault starts, ends, or toggles (a strobing clock). */
 export interface PendingFault extends Timed {
   readonly kind: 'fault';
   readonly occurrence: Occurrence<Fault>;
   readonly moment: 'begin' | 'end' | 'turn';
 }
 
-/** Something of a generated workload is due; it happens to no node. */
+/** An event of the workload generator. It belongs to no node. */
 export interface PendingAsk extends Timed {
   readonly kind: 'ask';
   readonly cause: Cause;
 }
 
-/** `life` counts the crashes of the node, so that what was planned for an earlier life is recognised. */
+/** `life` is the node's incarnation number, which identifies events from before a crash. */
 export type Pending =
   | PendingTimer
   | PendingFault
@@ -49,7 +49,7 @@ export type Pending =
           }
       ));
 
-/** What happens to a node, so that a node that is down, paused or busy makes it wait. */
+/** The node that handles the event. The event is deferred while that node is down, paused or busy. */
 export function nodeOf(pending: Exclude<Pending, PendingFault | PendingAsk>): number {
   return pending.kind === 'arrival' ? pending.envelope.target : pending.node;
 }

@@ -1,6 +1,6 @@
 /**
- * The planner schedules what follows from a step: a message arrives after the latency of its link, a forced
- * write ends after that of the disk, and timers, choices and operations come after their own delays.
+ * Schedules the events that result from a step: message arrivals, write completions, timers, choices and operations,
+ * each after its own delay.
  */
 import type { EventObject } from 'xstate';
 import type { Distribution } from '../model/data/distribution.ts';
@@ -27,7 +27,7 @@ import type { Timeline } from './timeline.ts';
 import type { WorkloadDriver } from './workload/workload-driver.ts';
 
 export class Planner {
-  /** Messages that found their link's queue full, and will be dropped. */
+  /** Messages that will be dropped because their link's queue was full. */
   readonly overflowing = new Set<RoutedEnvelope>();
   readonly links: Links;
   readonly #driver: WorkloadDriver | undefined;
@@ -59,7 +59,7 @@ export class Planner {
     }
   }
 
-  /** What the effects of a step ask for. */
+  /** Schedules the events for the effects of a step. */
   effects(node: number, schedule: NodeSchedule, effects: readonly Executed[]): void {
     for (const effect of effects) {
       if (effect.type === 'send') this.travel(effect.envelope);
@@ -76,7 +76,7 @@ export class Planner {
     this.#timeline.schedule({ at, kind: 'arrival', envelope });
   }
 
-  /** Forced writes complete one after the other. */
+  /** Forced writes complete in order, one at a time. */
   write(node: number, schedule: NodeSchedule, state: NodeState): void {
     if (schedule.writing !== undefined || state.disk.writes.length === 0) return;
     const { id } = schedule.definition;
@@ -87,7 +87,7 @@ export class Planner {
     this.#timeline.schedule(schedule.writing);
   }
 
-  /** Draws a choice for each process that has one open, and plans the next operation. */
+  /** Draws a choice for each process that has one enabled, and schedules the next operation. */
   offer(node: number, schedule: NodeSchedule, state: NodeState): void {
     if (!schedule.hasChoices && !schedule.hasOperations) return;
     const { definition } = schedule;
@@ -142,7 +142,7 @@ export class Planner {
     }
   }
 
-  /** How long something takes that a slow node takes longer for. */
+  /** Draws a duration, multiplied by the node's slowdown. */
   #takes(schedule: NodeSchedule, purpose: string, owner: string, law: Distribution): number {
     const { slowness } = this.#faults.node(schedule.definition.id);
     return Math.round(this.#streams.duration(purpose, owner, law) * slowness);
@@ -174,18 +174,18 @@ export class Planner {
     this.#timeline.schedule(pending);
   }
 
-  /** What waited for the node comes now, in the order given. */
+  /** Schedules the node's deferred events for now, in the given order. */
   release(schedule: NodeSchedule, waiting: readonly Pending[] = schedule.waiting): void {
     schedule.waiting = [];
     for (const pending of waiting) this.again(schedule, pending, this.#timeline.now);
   }
 
-  /** The same at another time; undefined for a timer that was cancelled meanwhile. */
+  /** Reschedules an event. Undefined for a timer that has been cancelled. */
   again(schedule: NodeSchedule, pending: Pending, at: number): Pending | undefined {
     const again: Pending = { ...pending, at };
     if (again.kind === 'timer') {
       const armed = schedule.timers.get(again.process);
-      // A timer that was cancelled while it waited must not come back.
+      // A timer that was cancelled while it was deferred must not fire.
       if (armed?.get(again.timer.id) !== pending) return undefined;
       armed.set(again.timer.id, again);
     }
@@ -194,7 +194,7 @@ export class Planner {
     return again;
   }
 
-  /** The forced write under way goes on at another pace: what is left of it takes `factor` as long. */
+  /** Multiplies the remaining time of the current forced write by `factor`. */
   repace(schedule: NodeSchedule, factor: number): void {
     const { writing } = schedule;
     if (writing === undefined || writing.at <= this.#timeline.now) return;
@@ -205,7 +205,7 @@ export class Planner {
     );
   }
 
-  /** Changes the clock of a node, and when its timers fire. */
+  /** Changes a node's clock and reschedules its timers. */
   setClock(schedule: NodeSchedule, change: (clock: NodeClock) => void): void {
     const clock = schedule.clock ?? new NodeClock(() => this.#timeline.now);
     schedule.clock = clock;

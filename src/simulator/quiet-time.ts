@@ -1,24 +1,24 @@
-/** How long a system is left alone before a run says that it waits in vain. */
+/** How long a system must run without disturbance before a lack of progress counts as stuck. */
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { Distribution } from '../model/data/distribution.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import type { Instance } from '../model/system/instance.ts';
 
-/** After faults that were generated: time enough for several attempts of whatever tries again. */
+/** The recovery time after generated faults: enough for several retries. */
 export function recoveryMs(instance: Instance): number {
   return Math.max(3000, Math.ceil(20 * longestDelayMs(instance)));
 }
 
-/** The least time without a disturbance after which a run that has not settled is called stuck. */
+/** The minimum time without a disturbance after which a run that has not settled is stuck. */
 export function quietMs(instance: Instance): number {
   return Math.max(1000, 5 * longestDelayMs(instance));
 }
 
-/** Whether the decision gives the system something to recover from, or to answer. */
+/** Whether the decision is a fault to recover from, or a new request. */
 export function isDisturbance(decision: Decision): boolean {
   switch (decision.type) {
     case 'drop':
-      // What a partition or a dead node drops is no news of it.
+      // A drop caused by a partition or a crashed node is not a new disturbance.
       return decision.cause === 'loss' || decision.cause === 'overflow';
     case 'deliver':
     case 'fire':
@@ -30,7 +30,7 @@ export function isDisturbance(decision: Decision): boolean {
   }
 }
 
-/** The longest delay of the processes, of timers and of choices. */
+/** The longest delay of any timer or choice. */
 function longestDelayMs({ nodes }: Instance): number {
   let longest = 0;
   for (const { processes, families } of nodes)
@@ -40,7 +40,7 @@ function longestDelayMs({ nodes }: Instance): number {
     for (const { process, stepper } of processes) {
       const delays = Object.values(process.delays ?? {});
       if (!delays.some((delay) => typeof delay === 'function')) continue;
-      // A delay that depends on the context counts as it is at the start.
+      // A delay that depends on the context is evaluated in the initial context.
       const { context } = stepper.start(process.input).state.snapshot;
       for (const delay of delays)
         if (typeof delay === 'function') longest = Math.max(longest, upperMs(delay({ context })));
@@ -55,7 +55,7 @@ function longestDelayMs({ nodes }: Instance): number {
   return longest;
 }
 
-/** The longest delay that the machine has as a number, where its process does not say otherwise. */
+/** The longest numeric delay of the machine that its process does not override. */
 function ownDelayMs(machine: AnyStateMachine, declared: object): number {
   const named = machine.implementations.delays as Readonly<Record<string, unknown>>;
   const ofNode = (node: AnyStateNode): number => {
@@ -68,7 +68,7 @@ function ownDelayMs(machine: AnyStateMachine, declared: object): number {
   return ofNode(machine.root);
 }
 
-/** A duration that few draws exceed. */
+/** A high quantile of the distribution. */
 function upperMs(law: Distribution): number {
   switch (law.kind) {
     case 'constant':

@@ -1,6 +1,6 @@
 /**
- * Random streams: one a purpose, created on first use, all derived from one seed by name. So a fault
- * that is added moves no other draw, and two protocols meet the same latencies and faults under one seed.
+ * Named random streams, created on first use and derived from one seed. Adding a fault therefore changes no other
+ * draw, and two protocols see the same latencies and faults under one seed (common random numbers).
  */
 import seedrandom from 'seedrandom';
 import type { Digest } from '../model/data/digest.ts';
@@ -8,11 +8,11 @@ import type { Distribution } from '../model/data/distribution.ts';
 import { UserMistake } from '../model/data/errors.ts';
 import { sample } from './sampling.ts';
 
-/** What a run is seeded with: a whole number or a text. */
+/** The seed of a run: an integer or a string. */
 export type Seed = number | string;
 
 export interface Streams {
-  /** The next number of the stream of that purpose and owner: 0 <= draw < 1. */
+  /** The next number in [0, 1) from the stream with this purpose and owner. */
   draw(purpose: string, owner: string): number;
   /** A duration drawn from the stream, in whole microseconds of virtual time. */
   duration(purpose: string, owner: string, distribution: Distribution): number;
@@ -20,7 +20,7 @@ export interface Streams {
 
 /** The streams of a seed. Every draw is mixed into the digest. */
 export function createStreams(seed: Seed, digest: Digest): Streams {
-  // In two levels, since a name put together for each draw would cost more than the draw.
+  // A two-level map, because concatenating a key would cost more than the draw.
   const streams = new Map<string, Map<string, () => number>>();
   const draw = (purpose: string, owner: string): number => {
     let ofPurpose = streams.get(purpose);
@@ -43,7 +43,7 @@ export function createStreams(seed: Seed, digest: Digest): Streams {
   };
 }
 
-/** The seed as given, or a {@link UserMistake}. Digits in a text are the same seed as the number. */
+/** Validates the seed, or throws a {@link UserMistake}. A string of digits is the same seed as the number. */
 export function legalSeed(seed: unknown): Seed {
   if (typeof seed === 'number' && Number.isSafeInteger(seed)) return seed;
   if (typeof seed === 'string' && seed !== '') return seed;

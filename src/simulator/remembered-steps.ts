@@ -1,9 +1,9 @@
 /**
- * Caches the steps of nodes, across runs. A step depends only on the state of its node and on the decision, and short runs
- * repeat the same steps: a thousand runs of two-phase commit take a few hundred different ones. XState computes each once.
+ * Caches the steps of nodes across runs. A step depends only on the node's state and the decision, and short runs
+ * repeat the same steps: a thousand runs of two-phase commit take a few hundred different ones.
  *
- * Whether a step is remembered changes nothing of a run. States of nodes count as the same only if no machine can tell them
- * apart: by the order of keys, by the sign of zero, or by which places hold one object.
+ * The cache never changes a run. Two node states count as equal only if no machine can distinguish them, even by key
+ * order, the sign of zero or object identity.
  */
 import type { AnyStateNode } from 'xstate';
 import { DataNumbers, hasIdentity } from '../model/data/data-numbers.ts';
@@ -19,7 +19,7 @@ import { type ActingDecision, describeDecision } from '../model/relation/decisio
 import { nodeStep } from '../model/relation/node-step.ts';
 import { historyOf } from '../model/relation/state-key.ts';
 
-/** A known state of a node, with the steps that were taken from it, by decision. */
+/** A cached node state with its outgoing steps, by decision. */
 interface Place {
   readonly node: NodeState;
   readonly steps: Map<string, Taken>;
@@ -31,14 +31,14 @@ interface Taken {
 }
 
 /**
- * To recognise a new state costs time, and only steps that come again save some. So no more is spent than was saved, and a
- * little at the beginning: in a long run with a growing log, the states are always new.
+ * Interning a state costs time, and only cache hits save any. The cache may spend what it has saved, plus this
+ * initial credit: in a long run with a growing log, every state is new.
  */
 const firstCredit = 500;
 const mostCredit = 2000;
-/** The size of a state that costs as much to recognise as a step. */
+/** The size of a state that costs as much to intern as one step costs to compute. */
 const sizeOfStep = 100;
-/** After this number of objects, all is forgotten. */
+/** The cache is cleared when it has interned this many objects. */
 const mostNumbers = 300_000;
 
 const recent: RememberedSteps[] = [];
@@ -50,7 +50,7 @@ export class RememberedSteps {
   #byText = new Map<string, Place>();
   #credit = firstCredit;
 
-  /** {@link nodeStep}, computed or remembered. */
+  /** {@link nodeStep}, with caching. */
   readonly step: typeof nodeStep = (instance, index, before, decision) => {
     if (this.#numbers.size > mostNumbers) this.forget();
     const place = this.#placeOf(index, before);
@@ -61,7 +61,7 @@ export class RememberedSteps {
     if (known !== undefined) {
       if (this.#credit < mostCredit) this.#credit++;
       const times = ++known.times;
-      // As with all steps (repeated-step.ts): what depends on something outside shows when it is taken again.
+      // Recomputes some cached steps to detect impure machines, as repeated-step.ts does.
       if ((times & (times - 1)) === 0)
         refuseOther(decision, known.run, nodeStep(instance, index, before, decision));
       return known.run;
@@ -73,7 +73,7 @@ export class RememberedSteps {
     return taken;
   };
 
-  /** To be called by each run. Who compares systems runs a few in turns; others are forgotten. */
+  /** Call this at the start of each run. Only the most recently used caches are kept. */
   begin(): this {
     if (recent[0] === this) return this;
     const place = recent.indexOf(this);
@@ -103,7 +103,7 @@ export class RememberedSteps {
     return place;
   }
 
-  /** Everything in which states of a node can differ. Undefined where a context holds what cannot be compared, as a Map. */
+  /** The cache key of a node state. Undefined if a context holds a value that cannot be compared, such as a Map. */
   #textOf(index: number, node: NodeState): string | undefined {
     const { up, running, operations, disk, agenda, inputs } = node;
     const numbers = this.#numbers;
@@ -121,14 +121,14 @@ export class RememberedSteps {
       const { value, context, status, output, _nodes: nodes } = state.snapshot;
       text += `\n${address} ${parent} ${textOf(value)} ${textOf(context)} ${status} ${textOf(output)}`;
       for (const timer of state.timers) text += ` ${textOf(timer)}`;
-      // Which states come first, where it matters, and what history states restore.
+      // Includes the entry order of parallel states, where it matters, and the history states.
       text += `${beyondValue(nodes as readonly AnyStateNode[])}${historyOf(state.snapshot)}`;
     }
     this.#credit -= 1 + size / sizeOfStep;
     return isWhole ? text + sharedPlaces(running.map(comparedIn)) : undefined;
   }
 
-  /** Undefined for a decision that hardly comes again: with a crash within the step, or with the time on a clock. */
+  /** Undefined for decisions that rarely repeat: those with a crash within the step, or with a clock reading. */
   #nameOf(decision: ActingDecision): string | undefined {
     if (decision.crashAfter !== undefined || decision.now !== undefined) return undefined;
     switch (decision.type) {

@@ -1,4 +1,4 @@
-/** Whether anything new can still happen to a system whose timers and messages go on without end. */
+/** Detects quiescence in a system whose timers and messages never stop. */
 import { canonical } from '../model/data/plain-data.ts';
 import { type Executed, isHeld, type RoutedEnvelope } from '../model/node/node.ts';
 import type { ActingDecision } from '../model/relation/decision.ts';
@@ -11,10 +11,10 @@ import { nodeAt, type State } from '../model/system/state.ts';
 import { strikeIn, type WatchedCrash } from './faults/crash-points.ts';
 
 /**
- * True if no node can ever change again: each timer, and each message that is in flight or that a timer or a message
- * sends again, leaves its node as it is. A client that asks a dead server each second is such a case. The caller makes
- * sure that no fault and no operation comes by its time, so that a node that is down stays down. `crashes` are those
- * planned at points of a node, by its index.
+ * True if no node can change again: every timer, every message in flight, and every message that these cause leaves
+ * its node unchanged. An example is a client that polls a crashed server every second. The caller ensures that no
+ * fault or operation is scheduled, so crashed nodes stay down. `crashes` are the planned crash points, by node
+ * index.
  */
 export function isAtRest(
   instance: Instance,
@@ -26,7 +26,7 @@ export function isAtRest(
     if (nodeAt(state, envelope.target).up) messages.set(envelopeKey(envelope), envelope);
   };
   for (const envelope of state.flight.flat(2)) add(envelope);
-  /** Whether the step leaves its node as it is. What it sends is looked at, too. */
+  /** Whether the step leaves its node unchanged. The messages that it sends are queued for the same test. */
   const isVain = (index: number, decision: ActingDecision): boolean => {
     const before = nodeAt(state, index);
     const { node, effects } = nodeStep(instance, index, before, decision);
@@ -45,13 +45,13 @@ export function isAtRest(
     const own = [...steps, ...operations, ...expirations.map(({ decision }) => decision)];
     if (!own.every((decision) => isVain(index, decision))) return false;
   }
-  // The map grows while it is read: an answer can cause further messages.
+  // The map grows during iteration, since a response can cause further messages.
   for (const { from, to, message, target } of messages.values())
     if (!isVain(target, { type: 'deliver', from, to, message })) return false;
   return true;
 }
 
-/** Whether the effect changes nothing outside the state of its node but the messages in flight. */
+/** Whether the effect changes nothing outside its node, apart from the messages in flight. */
 function leavesNothing({ observer }: Instance, { observed, history }: State, effect: Executed) {
   if (effect.type !== 'mark')
     return ['step', 'arm', 'cancel', 'send', 'local'].includes(effect.type);
@@ -59,7 +59,7 @@ function leavesNothing({ observer }: Instance, { observed, history }: State, eff
   return observer === undefined || canonical(observer.on(observed, effect)) === canonical(observed);
 }
 
-/** Whether the planned crash counts the step: then it happens at one of its repetitions. */
+/** Whether the step counts towards the planned crash, which then happens at one of its repetitions. */
 function comesNearer(
   { watch }: WatchedCrash,
   decision: ActingDecision,

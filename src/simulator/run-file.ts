@@ -1,4 +1,4 @@
-/** A run as a file in memory: what `run --trace` writes and `replay` reads. */
+/** Converts a run to a run file: what `run --trace` writes and `replay` reads. */
 import { sealRunFile } from '../model/relation/run-checksum.ts';
 import type { RunFile, RunHeader } from '../model/relation/trace.ts';
 import { isTemporalKind, type PropertyVerdict } from '../model/system/property.ts';
@@ -43,7 +43,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
   return sealRunFile(file, result, run.end);
 }
 
-/** The property in the header of a file. An endless execution that fails stays in the last state. */
+/** The header fields for a violated property. For a temporal property, the run stutters in its final state. */
 export function aboutEnd(
   property: Pick<PropertyVerdict, 'name' | 'kind'>,
   decisions: number,

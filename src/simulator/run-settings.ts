@@ -1,4 +1,4 @@
-/** The settings of a run: a scenario's and the caller's wishes over the defaults. */
+/** Resolves the settings of a run: the caller's options override the scenario, which overrides the defaults. */
 import { type Distribution, validDistribution } from '../model/data/distribution.ts';
 import { suggestion, UserMistake } from '../model/data/errors.ts';
 import { givenList } from '../model/data/fields.ts';
@@ -49,13 +49,13 @@ export function scenarioOf(
   return { name, scenario };
 }
 
-/** What a run is about: the scenario, and the system with its parameters and the caller's over them. */
+/** The selected scenario, and the system instantiated with its parameters and the caller's overrides. */
 export interface Situation {
   readonly named: NamedScenario | undefined;
   readonly instance: Instance;
 }
 
-/** Throws a {@link UserMistake} for a scenario or parameter that there is not. */
+/** Throws a {@link UserMistake} for an unknown scenario or parameter. */
 export function situationOf(
   system: AnySystem,
   { scenario, parameters }: { readonly scenario?: string; readonly parameters?: object },
@@ -90,7 +90,7 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
     horizonMs,
     endsAtRest: scenario?.endsAtRest === true,
     answerWithinMs,
-    // What the caller asks for takes the place of what the scenario does, whichever of the two it is.
+    // Either option replaces both the operations and the workload of the scenario.
     ...(options.operations === undefined && options.workload === undefined
       ? { operations: scenario?.operations, workload: scenario?.workload }
       : { operations: options.operations, workload: options.workload }),

@@ -1,12 +1,12 @@
-/** Durations drawn from distributions, in whole microseconds of virtual time. */
+/** Samples durations from distributions, in whole microseconds of virtual time. */
 import type { Distribution } from '../model/data/distribution.ts';
 
-/** Heavy tails end here (about 31 years), so that times stay exact whole numbers. */
+/** Heavy tails are truncated here (about 31 years), so that times remain exact integers. */
 const longestMs = 1e12;
 
 /**
- * A duration of the law, by inversion from draws with 0 <= draw < 1. Rounded at once: engines may differ
- * in the last bit of a logarithm or a power.
+ * Samples a duration by inverse transform from uniform draws in [0, 1). It is rounded at once, because engines may
+ * differ in the last bit of a logarithm or a power.
  */
 export function sample(law: Distribution, draw: () => number): number {
   switch (law.kind) {
@@ -31,7 +31,7 @@ export function sample(law: Distribution, draw: () => number): number {
   }
 }
 
-/** Milliseconds as people write them, in whole microseconds. */
+/** Converts milliseconds to whole microseconds. */
 export function microseconds(ms: number): number {
   return Math.round(Math.min(ms, longestMs) * 1000);
 }

@@ -1,11 +1,11 @@
-/** Virtual time, and the events that are scheduled for later. All parts of a simulation share one. */
+/** Virtual time and the queue of scheduled events, shared by all parts of a simulation. */
 import { EventQueue } from './event-queue.ts';
 import type { Pending } from './pending.ts';
 
 export class Timeline {
   /** Virtual time in whole microseconds. */
   now = 0;
-  /** The faults that are to begin, end or turn. */
+  /** The number of scheduled fault events. */
   faults = 0;
   readonly #queue = new EventQueue<Pending>();
 

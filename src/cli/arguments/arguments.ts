@@ -1,4 +1,4 @@
-/** Reads the values of options: `name=value`, numbers, seeds, crash points. */
+/** Parses option values: `name=value` pairs, numbers, seeds and crash points. */
 import { type CrashFault, UserMistake } from '../../index.ts';
 
 export { shellCommand } from '../../reports/page/shell-command.ts';
@@ -18,7 +18,7 @@ export function pairs(option: string) {
   };
 }
 
-/** A whole number above zero, such as a budget, and no larger than `most`. */
+/** Parses a positive integer up to the given maximum. */
 export function wholeNumber(option: string, unit: string, most = Number.MAX_SAFE_INTEGER) {
   return (typed: string): number => {
     const value = Number(typed);
@@ -30,7 +30,7 @@ export function wholeNumber(option: string, unit: string, most = Number.MAX_SAFE
   };
 }
 
-/** The file of --picture. A drawing under the name of another format would open nowhere. */
+/** Validates the file name of --picture. An SVG with another format's extension would not open. */
 export function drawing(typed: string): string {
   const [format] = /\.(png|jpe?g|gif|webp|pdf)$/i.exec(typed) ?? [];
   if (format === undefined) return typed;
@@ -48,7 +48,7 @@ export function shard(typed: string): { readonly index: number; readonly of: num
   );
 }
 
-/** A number above zero, fractions allowed. */
+/** Parses a positive number. */
 export function positive(option: string, unit: string) {
   return (typed: string): number => {
     const value = Number(typed);

@@ -1,4 +1,4 @@
-/** Loads single built-in systems. Loading all of them takes longer than a small check. */
+/** Loads one built-in system at a time. Loading all of them takes longer than a small check. */
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 
 type Loaded = AnySystem | AnyTransitionSystem;
@@ -89,14 +89,14 @@ const modules: readonly (readonly [names: string, load: () => Promise<object>])[
   ],
 ];
 
-/** The system of that name alone; undefined where no module is known for it. */
+/** Loads only the module of this system; undefined if the name is not in the table. */
 export async function loadAlone(name: string): Promise<Loaded | undefined> {
   const load = modules.find(([names]) => names.split(' ').includes(name))?.[1];
   if (load === undefined) return undefined;
   return Object.values(await load()).find((one: Partial<Loaded>) => one.name === name);
 }
 
-/** The built-in system of that name. Throws a mistake with the nearest name. */
+/** The built-in system of that name. The error for an unknown name suggests the nearest one. */
 export async function loadBuiltIn(name: string): Promise<Loaded> {
   const alone = await loadAlone(name);
   if (alone !== undefined) return alone;

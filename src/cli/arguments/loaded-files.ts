@@ -8,7 +8,7 @@ const loaded = new Set<string>();
 /** Every file that this thread loaded by {@link notingFiles}. */
 export const loadedFiles: ReadonlySet<string> = loaded;
 
-/** Notes the files while they are loaded, since Node does not keep all of their scripts. */
+/** Records the files as they are loaded, since Node does not retain all of their scripts. */
 export async function notingFiles<T>(load: () => Promise<T>): Promise<T> {
   const session = new Session();
   session.connect();

@@ -1,11 +1,11 @@
-/** Why a user's module cannot be loaded, or exports no system: in one sentence, with the likely fix. */
+/** Explains why a user's module cannot be loaded or exports no system, with the likely fix. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import * as xstate from 'xstate';
 import * as counterpoint from '../../index.ts';
 import { likely, suggestion } from '../../model/data/errors.ts';
 
-/** What examples import. Another name may well be a package that is not installed. */
+/** The packages that the examples import. Any other name may be a package that is not installed. */
 const packages = ['counterpoint', 'xstate', 'fast-check', '@fast-check/vitest', 'vitest'];
 const subpaths = [
   ...['simulator', 'checker', 'histories', 'fuzzing', 'statistics', 'protocols', 'patterns'],
@@ -18,7 +18,7 @@ const exported: Readonly<Record<string, readonly string[]>> = {
 
 type Sentence = (groups: readonly string[], source: string, path: string) => string;
 
-/** What Node, tsx and XState say, and what it means for the user. */
+/** Known error messages of Node, tsx and XState, each with its explanation. */
 const known: readonly (readonly [RegExp, Sentence])[] = [
   [/^Cannot find (?:module|package) '([^'./\\][^']*)'/, ([name = '']) => missingPackage(name)],
   [/^Cannot find module '([^']+)'/, ([file = ''], _, path) => missingFile(file, path)],
@@ -57,19 +57,19 @@ const known: readonly (readonly [RegExp, Sentence])[] = [
   ],
 ];
 
-/** Whether XState refuses a machine, which it does as soon as the machine is made. */
+/** Whether this is XState's error for an invalid machine definition. */
 export function isMachineRefused({ message }: Error): boolean {
   return /^Invalid transition definition|^Child state /.test(message);
 }
 
-/** The sentence for an error that was thrown while the module was loaded. */
+/** The message for an error that was thrown while the module was loaded. */
 export function loadingMistake(error: unknown, path: string, source: string): string {
   const message = error instanceof Error ? error.message : String(error);
   for (const [pattern, sentence] of known) {
     const [found, ...groups] = pattern.exec(message) ?? [];
     if (found !== undefined) return sentence(groups, source, path);
   }
-  // esbuild puts what is wrong second, with the whole path before it; XState goes on after a colon.
+  // esbuild puts the error on the second line, after the full path. XState continues after a colon.
   const lines = message.split('\n').filter((line) => line.trim() !== '');
   const first = lines[0]?.endsWith(':') ? lines.slice(0, 2).join(' ') : lines[0];
   const telling = lines.find((line) => line.includes('ERROR:')) ?? first ?? 'it threw nothing';
@@ -79,7 +79,7 @@ export function loadingMistake(error: unknown, path: string, source: string): st
     .trim();
 }
 
-/** What to write where the module of that name has no `system` among its exports. */
+/** The hint for a module that does not export `system`. */
 export async function withoutSystem(
   exports: Readonly<Record<string, unknown>>,
   typed: string,
@@ -128,7 +128,7 @@ function missingSubpath(name: string): string {
   return `it imports "counterpoint/${name}", which there is not${suggestion(name, subpaths)}`;
 }
 
-/** TypeScript leaves out an import that is not used, so a misspelt one shows where the right name is used. */
+/** TypeScript drops unused imports, so a misspelt import shows up where the correct name is used. */
 function undefinedName(name: string, source: string): string {
   const from = Object.keys(exported).find((module) => exported[module]?.includes(name));
   if (from !== undefined)
@@ -144,7 +144,7 @@ function exportedNear(name: string): readonly string[] {
     .filter((one) => one[0] === name[0]);
 }
 
-/** The machine was never made, so that its states are known only from the text. */
+/** The machine was never created, so its states are guessed from the source text. */
 function statesNear(state: string, source: string): string {
   const objects = [...source.matchAll(/['"]?([\w-]+)['"]?\s*:\s*\{/g)].map(([, name = '']) => name);
   const fields = ['states', 'on', 'after', 'always', 'context', 'types', 'delays', 'guards'];

@@ -4,7 +4,7 @@ export interface RunArguments {
   /** Options for many runs: their number, the number of threads, and a system to compare with. */
   readonly runs?: number;
   readonly workers?: number;
-  /** Sums of the runs go to this folder; only those of one part of them. */
+  /** The folder for block summaries, and the shard to compute. */
   readonly parts?: string;
   readonly shard?: { readonly index: number; readonly of: number };
   readonly against?: string;
@@ -35,7 +35,7 @@ export function situationGiven({
   };
 }
 
-/** The words of the command line that select the same situation. */
+/** The command-line arguments that select the same scenario, parameters and faults. */
 export function situationWords({
   scenario,
   set = {},

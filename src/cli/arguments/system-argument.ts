@@ -19,18 +19,18 @@ import { importTypeScript } from './typescript.ts';
 import { isWorkflowFile, namedWorkflow, undoMistake } from './workflow-argument.ts';
 
 export interface NamedSystem {
-  /** The name as typed, for commands to repeat and for run files. */
+  /** The name as typed, for printed commands and run files. */
   readonly typed: string;
-  /** What it was loaded by, if that is not what was typed. */
+  /** The path that was loaded, if it differs from `typed`. */
   readonly loadedAs?: string;
   readonly system: AnySystem | AnyTransitionSystem;
   /** Hash of the user's module with its local imports, or of the workflow file; undefined for a built-in system. */
   readonly module: string | undefined;
-  /** The definition that the system was made from, if it was one. */
+  /** The workflow definition, if the system was read from one. */
   readonly workflow?: MachineDefinition;
 }
 
-/** The system, if it has machines to run; else a {@link UserMistake}. */
+/** Returns the system, or throws a {@link UserMistake} if it is abstract and has no machines to run. */
 export function machinesOf({ typed, system }: NamedSystem): AnySystem {
   if (system.kind !== 'transition-system') return system;
   refuseBpmn(typed);
@@ -39,7 +39,7 @@ export function machinesOf({ typed, system }: NamedSystem): AnySystem {
   );
 }
 
-/** Of an abstract system: refuses one that was read from a BPMN file, in the words of who wrote it. */
+/** Throws the BPMN-specific error if this abstract system was read from a workflow file. */
 export function refuseBpmn(typed: string): void {
   if (!isWorkflowFile(typed)) return;
   throw new UserMistake(
@@ -50,7 +50,7 @@ export function refuseBpmn(typed: string): void {
 export const typescript = ['.ts', '.mts', '.cts'];
 export const javascript = ['.js', '.mjs', '.cjs'];
 
-/** Whether the name is that of a module, by its ending. */
+/** Whether the name has the extension of a module. */
 export function isModule(typed: string): boolean {
   return [...typescript, ...javascript].includes(extname(typed));
 }
@@ -69,7 +69,7 @@ export async function namedSystem(
   return { typed, system: await systemOf(exported, typed), module };
 }
 
-/** The built-in system, or a mistake that names the file whose ending was left out. */
+/** The built-in system. If there is none, the error suggests a file of that name with an extension. */
 async function builtIn(typed: string, cwd: string): Promise<AnySystem | AnyTransitionSystem> {
   try {
     return await loadBuiltIn(typed);
@@ -107,7 +107,7 @@ export async function exportsOf(
 /** The module failed by itself, as with a syntax error or a missing package, and not by our validation. */
 export class ModuleLoadError extends UserMistake {}
 
-/** JavaScript is loaded by Node itself; the hash in its address makes Node load an edited file again. */
+/** Node loads JavaScript itself. The hash in the URL bypasses the module cache after an edit. */
 export async function loadModule(path: string, typed: string, hash: string): Promise<unknown> {
   const url = pathToFileURL(path).href;
   addModuleInputs(path, typed);
@@ -153,7 +153,7 @@ export function asMistakeOf(
   error: unknown,
 ): unknown {
   if (module === undefined || isUserMistake(error) || !(error instanceof Error)) return error;
-  // A machine that is made in `nodes` is refused later than one that the module makes when it is loaded.
+  // A machine that is created in `nodes` fails after the module has loaded.
   if (isMachineRefused(error)) return new UserMistake(`${typed}: ${loadingMistake(error, '', '')}`);
   const frame = error.stack?.split('\n').find((line) => /^\s+at /.test(line)) ?? '';
   const file = typed.split(/[/\\]/).at(-1) ?? typed;

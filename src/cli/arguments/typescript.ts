@@ -1,4 +1,4 @@
-/** Modules of the user in TypeScript, which every version of Node reads through tsx. */
+/** Loads the user's TypeScript modules through tsx, which works on every supported version of Node. */
 import { isMainThread } from 'node:worker_threads';
 
 const isCompiled = !import.meta.url.endsWith('.ts');
@@ -7,9 +7,9 @@ const isStartedWithTsx =
 let registered: Promise<void> | undefined;
 
 /**
- * Loads the module. Where this process itself reads TypeScript, the module shares the loaded code of
- * counterpoint; `tsImport` loads a second copy, which takes longer than a small check. Tests need that one:
- * it leaves the other modules of the process alone.
+ * If this process already runs through tsx, the module shares its copy of counterpoint. `tsImport` loads a second
+ * copy, which takes longer than a small check, but tests need it because it leaves the process's other modules
+ * alone.
  */
 export async function importTypeScript(url: string): Promise<unknown> {
   if (isCompiled) {
@@ -26,7 +26,7 @@ function exportsOf(loaded: { readonly default?: { readonly __esModule?: boolean 
   return loaded.default?.__esModule === true ? loaded.default : loaded;
 }
 
-/** Both kinds of modules: a folder without "type": "module" has CommonJS. */
+/** Registers both loaders, since a folder without "type": "module" is CommonJS. */
 async function registerTsx(): Promise<void> {
   const [esm, cjs] = await Promise.all([import('tsx/esm/api'), import('tsx/cjs/api')]);
   cjs.register();

@@ -1,4 +1,4 @@
-/** `compare FILE.ts ...`: systems of the user under the same faults, beside each other on one page. */
+/** `compare FILE.ts ...`: the user's systems under the same faults, side by side on one page. */
 import { join } from 'node:path';
 import { UserMistake } from '../../index.ts';
 import { ownPage } from '../../studies/own/own-page.ts';

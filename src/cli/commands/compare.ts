@@ -27,7 +27,7 @@ import { writeExplorers } from './explorer-pages.ts';
 
 /** The arguments for built-in names. */
 export interface ComparePageArguments extends CompareArguments {
-  /** Assumptions of the page of orders. */
+  /** The assumptions of the orders page. */
   readonly set?: Readonly<Record<string, string>>;
 }
 

@@ -14,7 +14,7 @@ export interface Confirmation {
   readonly distinct?: number;
   /** The time that Spin reports, without compiling. */
   readonly seconds?: number;
-  /** Spin's verdict on each property that the model speaks of. */
+  /** Spin's verdict on each exported property. */
   readonly properties: readonly { readonly name: string; readonly verdict: 'holds' | 'violated' }[];
   readonly leftOut: PromelaModel['leftOut'];
 }
@@ -43,7 +43,7 @@ export function compared(
 ): Confirmation {
   const ownOf = (name: string) => result.properties.find((property) => property.name === name);
   const isLate = ({ name }: ExportedProperty): boolean => ownOf(name)?.reason === 'late timers';
-  // Spin visits the same states and knows as little of what follows a time-out.
+  // Spin visits the same states, so it cannot tell what follows a timeout either.
   const late = model.properties.filter(isLate);
   const leftOut = [
     ...model.leftOut,

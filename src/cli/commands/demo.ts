@@ -21,7 +21,7 @@ const problem =
 const answer =
   'The three have promised to take part, and cannot know the decision. They wait, with their data locked, until the server is back. This is two-phase commit.';
 
-/** What to try next, in the words of the command line. */
+/** Commands to try next. */
 const next = [
   [
     'the same, but the server comes back',
@@ -70,7 +70,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
   return 0;
 }
 
-/** A page that this command wrote is replaced, and no other file. */
+/** Only a page that this command wrote may be replaced. */
 async function refuseForeign(out: string, io: Io): Promise<void> {
   if (!(await exists(out, io))) return;
   const before = await readFile(resolve(io.cwd, out), 'utf8').catch(() => '');

@@ -66,7 +66,7 @@ export async function exploreCommand(
   return 0;
 }
 
-/** With the other run, if one was named. */
+/** Adds the second run file, if one was given. */
 async function beside(opened: Opened, name: string | undefined, io: Io): Promise<Opened> {
   if (name === undefined) return opened;
   const file = await readRunFile(name, io);
@@ -105,7 +105,7 @@ async function openedBy(typed: string, given: ExploreArguments, io: Io): Promise
   return { named, options: { ...options, file }, session };
 }
 
-/** How run files name the module of a user. */
+/** How run files identify the user's module. */
 export function ofModule(
   { module }: NamedSystem,
   named: string,

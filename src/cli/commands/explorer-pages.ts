@@ -1,4 +1,4 @@
-/** The pages of the explorer beside a report, on which its runs open. */
+/** Writes the standalone explorer pages that a report links to. */
 import { dirname, join } from 'node:path';
 import { instantiate, isUserMistake } from '../../index.ts';
 import { explorerFile } from '../../reports/page/explorer-link.ts';
@@ -7,7 +7,7 @@ import { writeText } from '../files/files.ts';
 import { makeFolder } from '../files/report-folder.ts';
 import type { Io } from '../io.ts';
 
-/** Says which systems have a page now. A module that needs Node cannot have one. */
+/** Returns the systems that got a page. A module that needs Node APIs gets none. */
 export async function writeExplorers(
   systems: readonly NamedSystem[],
   out: string,

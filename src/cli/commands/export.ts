@@ -19,7 +19,7 @@ export function exportTarget(words: readonly string[]): { readonly file: string 
   return { file };
 }
 
-/** `makeModel` makes the model of the check that was asked for; undefined if its budget was spent. */
+/** `makeModel` builds the Promela model of the check; it returns undefined if the budget was exhausted. */
 export async function exportCommand(
   named: NamedSystem,
   makeModel: () => Promise<PromelaModel | undefined>,

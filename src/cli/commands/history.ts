@@ -43,7 +43,7 @@ export async function historyCommand(
     );
   const named = await namedModel(typed, io.cwd);
   const source = path === '-' ? 'standard input' : path;
-  // A model of the user may separate keys from values itself.
+  // A custom model may separate keys from values itself.
   const keyed = given.keyed ?? (named.module === undefined ? undefined : false);
   const text = await readText(path, io);
   const history = readHistory(text, source, keyed === undefined ? {} : { keyed });
@@ -148,7 +148,7 @@ function ofKey(explanation: Explanation | undefined): string {
   return explanation?.key === undefined ? '' : ` of key ${shown(explanation.key)}`;
 }
 
-/** The number of places that are printed. The end of the order shows the cause. */
+/** How many operations of the order are printed. The last ones show the cause. */
 const lastPlaces = 12;
 
 function explanationText(

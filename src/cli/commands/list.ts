@@ -194,7 +194,7 @@ function entryText(entry: Entry, io: Io): string {
   ].join('');
 }
 
-/** Only for a built-in name: a module may hold a system of the user with the same one. */
+/** For built-in names only: a user's system may have the same name. */
 function soonText(typed: string, io: Io): string {
   const soon = answeredSoon[typed];
   const title = paint('dim', 'a smaller check that has an answer', io.hasColour);

@@ -1,4 +1,4 @@
-/** `run --runs N --parts DIR`: makes blocks of many runs and keeps them as files, for `merge`. */
+/** `run --runs N --parts DIR`: computes blocks of runs and writes their summaries to files, for `merge`. */
 import { type AnySystem, UserMistake } from '../../index.ts';
 import { release } from '../../model/release.ts';
 import { blockOf, blockSize, questionOf, type Slice, Total } from '../../statistics/index.ts';
@@ -21,7 +21,7 @@ export interface Shard {
 }
 
 const whole: Shard = { index: 1, of: 1 };
-/** Runs between two looks at Ctrl-C, and between two lines of progress. */
+/** The number of runs between checks for Ctrl-C, and between progress updates. */
 const sliceSize = 100;
 
 export async function partsCommand(
@@ -91,7 +91,7 @@ export async function partsCommand(
   return exitOf[summary.verdict];
 }
 
-/** Blocks in turn, so that shards differ by one block at most, and all have some of the first. */
+/** Assigns blocks round-robin, so that shards differ by at most one block. */
 function blocksOf({ index, of }: Shard, asked: number): readonly number[] {
   const count = Math.ceil(asked / blockSize);
   if (of > count)

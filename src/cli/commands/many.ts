@@ -1,4 +1,4 @@
-/** `run --runs N`: many runs under one seed, summed up with intervals, and optionally compared with another system. */
+/** `run --runs N`: many runs from one seed, summarised with confidence intervals, optionally against another system. */
 import { availableParallelism } from 'node:os';
 import { type AnySystem, type CrashFault, run, runFileOf } from '../../index.ts';
 import {
@@ -52,7 +52,7 @@ export async function manyCommand(
   let others: readonly Slice[] = [];
   try {
     slices = await made(system, named);
-    // After Ctrl-C the other system has no runs, since all of its own would still have to be made.
+    // After Ctrl-C the other system is not run at all.
     const isWhole = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
     if (isWhole && other && otherSystem) others = await made(otherSystem, other);
   } finally {
@@ -99,7 +99,7 @@ export async function optionsOf(given: ManyArguments, io: Io): Promise<ManyOptio
   };
 }
 
-/** A thread takes a second to start, in which a few hundred runs are done. */
+/** A thread takes a second to start, which is the time of a few hundred runs. */
 function usualWorkers(runs: number): number {
   return runs < 500 ? 1 : availableParallelism();
 }

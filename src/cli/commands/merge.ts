@@ -1,4 +1,4 @@
-/** `merge DIR`: sums up the parts that `run --parts DIR` has made, on any number of machines. */
+/** `merge DIR`: combines the blocks that `run --parts DIR` has written, on any number of machines. */
 import { blockSize, Total } from '../../statistics/index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { readParts } from '../files/part-files.ts';

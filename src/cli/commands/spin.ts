@@ -19,7 +19,7 @@ export interface SpinResult {
   readonly violated: ReadonlySet<string>;
   /** The time that Spin reports, without compiling. */
   readonly seconds: number;
-  /** The reason why the search left the tables of the model, if it did. */
+  /** Why the search exceeded the model's tables, if it did. */
   readonly gaveUp?: string;
 }
 
@@ -29,7 +29,7 @@ export interface SpinLimits {
   onInterrupt(stop: () => void): () => void;
 }
 
-/** The greatest depth of the search, in steps; each takes about fifty bytes. */
+/** The maximum search depth. Each step takes about 50 bytes. */
 const deepest = 10_000_000;
 
 /** An exact search without partial-order reduction, which checks assertions only. */
@@ -52,7 +52,7 @@ export async function spinVersion(): Promise<string> {
   return /Version (\S+)/.exec(spin ?? '')?.[1] ?? 'of unknown version';
 }
 
-/** Compiles and searches the model in a folder of its own, which is removed. */
+/** Compiles and runs the verifier in a temporary folder. */
 export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<SpinAnswer> {
   const folder = await mkdtemp(join(tmpdir(), 'counterpoint-spin-'));
   const stop = new AbortController();
@@ -73,7 +73,7 @@ export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<
     const depth = Math.min(model.distinct + 100, deepest);
     const slots = Math.min(30, Math.max(16, Math.ceil(Math.log2(model.distinct * 2))));
     const answer = await search(folder, ['-n', '-c0', `-m${depth}`, `-w${slots}`], signal);
-    // Too many stored states are noticed before the search has ended.
+    // Detects an excess of stored states before the search ends.
     const { reason, stored } = answer;
     if (reason !== undefined && stored <= model.distinct + model.extraStates)
       return { kind: 'unknown', reason };
@@ -116,10 +116,7 @@ async function search(
   return { kind: 'done', stored: stored ?? 0, transitions, violated, seconds, reason, ...told };
 }
 
-/**
- * A multiple of the states in the model, so that a wrong model ends before it uses up the memory of the
- * computer.
- */
+/** Proportional to the model's state count, so that a wrong model fails before it exhausts the machine's memory. */
 function megabytesFor({ distinct, stateBytes }: PromelaModel): number {
   const bytes = 4 * distinct * (2 * stateBytes + 200) + 100 * Math.min(distinct, deepest);
   return 512 + Math.ceil(bytes / 2 ** 20);

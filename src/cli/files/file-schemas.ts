@@ -1,6 +1,6 @@
 /**
- * The lines of run files. The message of a schema says what is legal, as the end of the sentence
- * "... is 5; it must be". Faults and workloads of the header have rules of their own, which runs share.
+ * Schemas for the lines of run files. Each message completes the sentence "... is 5; it must be". The faults and
+ * workloads of the header are validated by the simulator's own rules.
  */
 import * as v from 'valibot';
 import type { Decision, Loops, RunFooter, RunHeader, Schedule, Workload } from '../../index.ts';

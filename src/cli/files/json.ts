@@ -1,14 +1,11 @@
-/**
- * Reads JSON that people write: errors are reported with line and column, and no part of the text is ignored.
- */
+/** Parses hand-written JSON strictly, and reports errors with line and column. */
 import { type JSONVisitor, visit } from 'jsonc-parser';
 import { UserMistake } from '../../index.ts';
 import { reasonOf } from '../../model/data/json-syntax.ts';
 
 /**
- * The value of the text. Throws a {@link UserMistake} with the position if the text is no JSON, or if
- * `JSON.parse` would change it: a key that is given twice, or a whole number that JavaScript cannot hold
- * exactly. `what` is the name of the text in messages.
+ * Throws a {@link UserMistake} with the position if the text is invalid JSON, or if `JSON.parse` would lose data: a
+ * duplicate key, or an integer that JavaScript cannot represent exactly. `what` names the text in messages.
  */
 export function jsonOf(text: string, what: string): unknown {
   return parsed(text, what, (line, column) => `line ${line}, column ${column}`);
@@ -19,7 +16,7 @@ export function jsonOfLine(text: string, what: string): unknown {
   return parsed(text, what, (_, column) => `column ${column}`);
 }
 
-/** The greatest depth of nesting, as in histories. Functions that use a value later are recursive. */
+/** The maximum nesting depth, as in histories. Later processing is recursive. */
 const deepest = 500;
 
 function parsed(

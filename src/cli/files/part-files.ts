@@ -1,6 +1,6 @@
 /**
- * A folder of parts: `runs.json` says which runs they are, and each `block-N.json` sums up a block of them.
- * Any number of processes can add blocks, on one machine or on several that share the folder.
+ * A parts folder: `runs.json` describes the runs, and each `block-N.json` summarises one block of them. Any number
+ * of processes can add blocks, on one machine or on several that share the folder.
  */
 import { createHash } from 'node:crypto';
 import { mkdir, readdir } from 'node:fs/promises';
@@ -19,9 +19,9 @@ import { jsonOf } from './json.ts';
 import { exists, fileReason, type Place, readText } from './reading.ts';
 import { writeText } from './writing.ts';
 
-/** The runs of a folder, and all that is needed to sum them up without the system. */
+/** Describes the runs of a folder, with all that `merge` needs to summarise them without the system. */
 export interface PartsHeader {
-  /** The version of this program, since another one can make other runs. */
+  /** The version of this package. Another version may produce other runs. */
   readonly release: string;
   /** The system as it was typed, and the hash of its module, if it has one. */
   readonly typed: string;
@@ -31,13 +31,13 @@ export interface PartsHeader {
   readonly options: ManyOptions;
   readonly question: ManyQuestion;
   readonly properties: readonly Named[];
-  /** The words of the command that follow seed and runs. */
+  /** The command-line arguments after the seed and the number of runs. */
   readonly situation: readonly string[];
 }
 
 export interface Parts {
   readonly header: PartsHeader;
-  /** The numbers of the blocks that are there, in order. */
+  /** The numbers of the existing blocks, in order. */
   readonly present: () => Promise<readonly number[]>;
   readonly read: (block: number) => Promise<Block>;
   readonly write: (block: number, content: Block) => Promise<void>;
@@ -58,7 +58,7 @@ const headerForm = record<PartsHeader & { readonly counterpoint: 'parts'; readon
   { module: anything, code: anything },
 );
 
-/** Opens the folder for more blocks of these runs, and makes it if there is none. */
+/** Opens the folder for more blocks of these runs, and creates it if necessary. */
 export async function openParts(folder: string, header: PartsHeader, place: Place): Promise<Parts> {
   const path = join(folder, headerFile);
   await mkdir(resolve(place.cwd ?? '.', folder), { recursive: true }).catch((error: unknown) => {

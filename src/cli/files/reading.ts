@@ -1,4 +1,4 @@
-/** Reads files and standard input, and explains errors of the file system in words. */
+/** Reads files and standard input, and translates file system errors into messages. */
 import { existsSync } from 'node:fs';
 import { access, readFile } from 'node:fs/promises';
 import { join, relative, resolve } from 'node:path';
@@ -7,11 +7,11 @@ import { UserMistake } from '../../index.ts';
 import { addInput, addStandardInput } from './inputs.ts';
 import { textOf } from './text.ts';
 
-/** The folder of relative paths, and the source of `-`. */
+/** The base folder of relative paths, and the source of `-`. */
 export interface Place {
-  /** Default: the folder of the process. */
+  /** Default: the working directory of the process. */
   readonly cwd?: string;
-  /** The content of `-`: a text, or bytes. Default: the standard input of the process. */
+  /** The content of `-`, as a string or bytes. Default: the standard input of the process. */
   readonly readInput?: () => Promise<string | Uint8Array>;
 }
 
@@ -25,7 +25,7 @@ export async function readText(path: string, place: Place): Promise<string> {
         throw notRead(path, error, place.cwd);
       }));
   const text = typeof given === 'string' ? given : textOf(given, sourceOf(path));
-  // No format begins so, but what is copied from a page or a chat does.
+  // No supported format starts with a code fence, but text copied from a web page or a chat may.
   if (/^\s*```/.test(text))
     throw new UserMistake(
       `${sourceOf(path)} begins with \`\`\`, which marks code in Markdown; take out that line and the \`\`\` at the end`,
@@ -33,7 +33,7 @@ export async function readText(path: string, place: Place): Promise<string> {
   return text;
 }
 
-/** Why a file cannot be read. Where it is an example of the docs, the message has the path to the one of this package. */
+/** The error for an unreadable file. For a missing docs example, it gives the path of this package's copy. */
 export function notRead(path: string, error: unknown, cwd = '.'): UserMistake {
   const example = isMissing(error) && /^(\.\/)?docs\//.test(path) ? join(packageRoot, path) : '';
   const where = existsSync(example)
@@ -71,7 +71,7 @@ export function codeOf(error: unknown): string {
   return error instanceof Error && 'code' in error ? String(error.code) : '';
 }
 
-/** The reason why the file system refused, without the path, which the message has already. */
+/** Describes a file system error, without the path. */
 export function fileReason(error: unknown): string {
   const code = codeOf(error);
   return reasons[code] ?? (code === '' ? String(error) : code);

@@ -6,9 +6,9 @@ import { assertWritable, fileReason, writeText } from './files.ts';
 import { exists, type Place } from './reading.ts';
 
 /**
- * Makes the folder and checks that its files can be written, before any work. Throws a {@link UserMistake} if a
- * file exists that `compare` did not write. `data` is part of every report and identifies its folder, also after
- * Ctrl-C: so it is written first, with `kind` alone.
+ * Creates the folder and checks that its files are writable, before any work. Throws a {@link UserMistake} if it
+ * holds a file that `compare` did not write. `data` identifies a report folder, even after Ctrl-C, so it is written
+ * first, with only `kind`.
  */
 export async function prepareReport(
   out: string,
@@ -29,18 +29,18 @@ export async function prepareReport(
   await writeText(data, `${start.slice(0, -1)}${unfinished}`, place);
 }
 
-/** How the data of a report begin. */
+/** The leading fields of a report's data.json. */
 interface ReportKind {
-  /** 1 for systems of the user, 2 for studies. */
+  /** 1 for the user's systems, 2 for studies. */
   readonly version: 1 | 2;
   /** The selected studies. */
   readonly systems?: readonly string[];
 }
 
-/** The end of the data of a report that is not complete. */
+/** The end of an incomplete report's data.json. */
 const unfinished = ',"complete":false}\n';
 
-/** How the data of `compare` begin; the report of all studies names no systems. */
+/** Matches the start of data.json. The report of all studies lists no systems. */
 const dataStart = /^\{"counterpoint":"comparison","version":(\d+)(?:,"systems":(\[[^\]]*\]))?/;
 
 /**

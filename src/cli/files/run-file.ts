@@ -24,7 +24,7 @@ export async function readRunFile(path: string, place: Place = {}): Promise<RunF
   return parseRunFile(await readText(path, place), sourceOf(path));
 }
 
-/** Reads a run file from a text; `source` is its name in error messages. */
+/** Parses a run file; `source` names it in error messages. */
 export function parseRunFile(text: string, source: string): RunFile {
   const [first, ...rest] = linesOf(text, source);
   const last = rest.pop();

@@ -1,6 +1,6 @@
 /**
- * A check that ended early, as a file: one line of JSON that says what was asked, the words of the search, and a SHA-256 of
- * all that. It is read and written in pieces, from the thread that searches.
+ * The checkpoint file of an unfinished check: one JSON line that describes the check, the search state as 32-bit
+ * words, and a SHA-256 of both. The search thread reads and writes it in chunks.
  */
 import { createHash, type Hash, randomUUID } from 'node:crypto';
 import {
@@ -16,22 +16,22 @@ import {
 import { UserMistake } from '../../index.ts';
 import { fileReason, isMissing } from './reading.ts';
 
-/** Words that are read or written at a time. */
+/** The chunk size, in words. */
 const pieceWords = 1 << 18;
 const digestBytes = 32;
 const mark = '{"counterpoint":"search",';
 
-/** What was asked, by the words in which a difference is told. */
+/** Describes the check. The keys are the names used when a mismatch is reported. */
 export type About = Readonly<Record<string, string>>;
 
 export interface SearchFile {
   readonly about: About;
-  /** Reads the words from their beginning. */
+  /** Reads the words from the start. */
   source(): { read(words: Int32Array): void };
   close(): void;
 }
 
-/** Opens the file, which must be whole; undefined where there is none. */
+/** Opens the file and verifies that it is complete; undefined if it does not exist. */
 export function openSearchFile(path: string, named: string): SearchFile | undefined {
   let file: number;
   try {
@@ -86,7 +86,7 @@ export function openSearchFile(path: string, named: string): SearchFile | undefi
   };
 }
 
-/** Writes beside the file, and takes its place once all is written. */
+/** Writes to a temporary file and renames it when it is complete. */
 export class SearchFileWriter {
   readonly #path: string;
   readonly #named: string;
@@ -106,7 +106,7 @@ export class SearchFileWriter {
 
   write(words: Int32Array): void {
     for (let at = 0; at < words.length; at += pieceWords) {
-      // The memory of a search may be shared, and then nothing can be written from it directly.
+      // The search's memory may be shared, and shared memory cannot be written to a file directly.
       const part = words.subarray(at, at + pieceWords);
       this.#piece.set(part);
       this.#append(new Uint8Array(this.#piece.buffer, 0, part.byteLength));

@@ -29,7 +29,7 @@ export function textOf(given: Uint8Array, source: string): string {
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
 }
 
-/** Refuses the bytes of a module that Node would misread: it takes all of them for UTF-8, even where two names merge. */
+/** Rejects a module that is not UTF-8. Node would decode it as UTF-8 anyway, which could merge two names. */
 export function refuseForeignModule(bytes: Uint8Array, source: string): void {
   textOf(bytes, source);
   if (!isUtf8(bytes) || bytes.includes(0))
@@ -42,7 +42,7 @@ type Refuse = (what: string) => never;
 
 const limit = `the most that is read is ${Math.floor(constants.MAX_STRING_LENGTH / 2 ** 20)} MB of text`;
 
-/** The first bytes of files that were compressed in other ways. */
+/** The magic numbers of other compression formats. */
 const archives = [
   { name: 'zip', magic: [0x50, 0x4b, 0x03, 0x04] },
   { name: 'zstd', magic: [0x28, 0xb5, 0x2f, 0xfd] },

@@ -3,10 +3,7 @@ import * as v from 'valibot';
 import { suggestion, UserMistake } from '../../index.ts';
 import { shown } from '../../model/data/forms.ts';
 
-/**
- * The value in the type of the schema. Throws a {@link UserMistake} with the field, the value and the legal
- * values.
- */
+/** Parses the value with the schema. Throws a {@link UserMistake} with the field, the value and the valid values. */
 export function valid<T extends v.GenericSchema>(
   schema: T,
   value: unknown,
@@ -17,7 +14,7 @@ export function valid<T extends v.GenericSchema>(
   throw new UserMistake(sentence(result.issues[0], what));
 }
 
-/** The error message for one issue: field, value, legal values. */
+/** The error message for one issue: field, value, valid values. */
 function sentence(issue: v.BaseIssue<unknown>, what: string): string {
   const path = issue.path?.map(({ key }) => key) ?? [];
   const field = path.reduce<string>(
@@ -38,7 +35,7 @@ function sentence(issue: v.BaseIssue<unknown>, what: string): string {
   return `${where} is ${shown(issue.input)}; it must be ${legal}`;
 }
 
-/** The legal values in plain words, instead of those of valibot. */
+/** The valid values in plain words, instead of valibot's. */
 function legalWords(expected: string, words: readonly string[]): string {
   if (words.length > 1) return `one of ${words.join(', ')}`;
   return { Object: 'an object', Array: 'a list' }[expected] ?? expected;

@@ -1,4 +1,4 @@
-/** Two runs beside each other: where they begin to differ, and the nodes that differ at their ends. */
+/** `replay --against`: where two runs first differ, and which nodes end in different states. */
 import { comparedWith, comparisonOf, nodesAfter } from '../../explorer/comparison.ts';
 import { openFile } from '../../explorer/index.ts';
 import type { AnySystem, RunFile } from '../../index.ts';

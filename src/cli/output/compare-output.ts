@@ -50,7 +50,7 @@ export function compareText(
   ].join('');
 }
 
-/** Why the pages are in a folder below the one that was named. */
+/** Explains why the pages were written to a subfolder. */
 export function otherReport(out: string): string {
   return `${out} has the report of another comparison, which stays as it is.`;
 }
@@ -71,7 +71,7 @@ function unequalRow({ figure, what, claim, found }: Cell): readonly string[] {
   return [`${figure}: ${what}`, claim, found];
 }
 
-/** What Ctrl-C leaves. */
+/** The output after Ctrl-C. */
 export function unfinishedReport(out: string, json: boolean, io: Io): string {
   if (json) return jsonDocument({ folder: out, complete: false });
   return wrapped(

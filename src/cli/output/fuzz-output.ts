@@ -1,4 +1,4 @@
-/** The output of `fuzz`: the verdict over the runs, each violation with a test to keep, and the coverage. */
+/** The output of `fuzz`: the overall verdict, each violation with a regression test, and the coverage. */
 import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
 import { faultClause } from '../../reports/story/fault-words.ts';
@@ -17,7 +17,7 @@ export interface KeptViolation extends Violation {
   readonly story: string;
 }
 
-/** The contract of `fuzz --json`, beside it the scenario, parameters, seed, properties and sizes. */
+/** The JSON output of `fuzz --json`. */
 export function fuzzJson(result: FuzzResult, violations: readonly KeptViolation[]) {
   const { system, scenario, parameters, seed, runs, verdict, properties, coverage } = result;
   return {

@@ -104,10 +104,10 @@ function pieces(word: string, width: number): readonly string[] {
   return [word.slice(0, cut), ...pieces(word.slice(cut), width)];
 }
 
-/** A blank at which {@link wrapped} does not break the line: `crashes <= 1` stays together. */
+/** A non-breaking space for {@link wrapped}: `crashes <= 1` stays on one line. */
 export const joint = '\u00a0';
 
-/** Breaks a text at blanks; later lines are indented by `hanging` more columns than the first. */
+/** Wraps text at spaces. Later lines are indented by `hanging` more columns than the first. */
 export function wrapped(text: string, width: number, indent = 0, hanging = 0): string {
   const lines: string[] = [];
   let line = ' '.repeat(indent);

@@ -43,10 +43,10 @@ function fields({ scenario, preset, ...rest }: ManyRuns) {
 }
 
 interface Telling {
-  /** The command that repeats it all, and the one that shows the run of a seed. */
+  /** The command that repeats all runs, and the one that shows the run of one seed. */
   readonly command: string;
   readonly repeat: (seed: string) => string;
-  /** The file that was asked for, and the one that was written because a run violated something. */
+  /** The path of --trace, and the file that was written if a run violated a property. */
   readonly trace: string | undefined;
   readonly file: string | undefined;
 }
@@ -196,7 +196,7 @@ function shareWords({ count, of, share, low, high }: Share): string {
   return `${grouped(count)} of ${counted(of, 'run')} (${percent(share)}, ${percent(low)} to ${percent(high)})`;
 }
 
-/** Figures of single nodes are many; `--json` has them. What is the same in all runs needs no interval. */
+/** Per-node metrics are left to `--json`. A metric that is constant over all runs gets no interval. */
 function figureTable(figures: ManyRuns['figures'], io: Io): string {
   const rows = Object.entries(figures)
     .filter(([name, { min, max }]) => !name.startsWith('nodes.') && (min !== 0 || max !== 0))
@@ -215,7 +215,7 @@ function interval({ low, high, min, max }: Estimate): string {
   return min === max ? 'always' : `${figure(low)} to ${figure(high)}`;
 }
 
-/** Four significant digits, and no more than three behind the point. */
+/** Four significant digits, with at most three decimals. */
 function figure(value: number): string {
   const digits = Math.max(0, Math.min(3, 3 - Math.floor(Math.log10(Math.abs(value) || 1))));
   const rounded = Number(value.toFixed(digits));

@@ -1,4 +1,4 @@
-/** What `run --parts` prints: the verdict for these runs, and how to go on. */
+/** The output of `run --parts`: the verdict for these runs, and the next command. */
 import { shellCommand } from '../../reports/page/shell-command.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';

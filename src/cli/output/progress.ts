@@ -33,14 +33,14 @@ export function statusLine(io: Io, json: boolean): StatusLine {
   };
 }
 
-/** A part of a longer work. `done` may grow after the call. */
+/** The progress of a long task. `done` may grow after the call. */
 interface Work {
   readonly what: string;
   readonly done: number;
   readonly of: number;
 }
 
-/** Shows how much of a work is done, and how long the rest will take. A line in a log comes every ten seconds at most. */
+/** Shows the progress and the estimated time left. In a log, it prints at most one line every ten seconds. */
 export function workLine(
   io: Io,
   json: boolean,
@@ -57,7 +57,7 @@ export function workLine(
     shownAt = now;
     line.show(() => workProgress(work, (now - began) / 1000), true);
   };
-  // The work may go on in other threads, while this one waits.
+  // Worker threads may make progress while this thread is idle.
   const ticking = setInterval(() => last !== undefined && show(last), everyMs);
   ticking.unref();
   return {
@@ -72,7 +72,7 @@ export function workLine(
 /** `[###-------] 31 %, about 2 min left: faults of Paxos Commit` */
 export function workProgress({ what, done, of }: Work, seconds: number): string {
   const share = done / of;
-  // The first parts say little about the others, unless they took long.
+  // An estimate from the first few percent is unreliable, unless they took long.
   const left = seconds < (share < 0.05 ? 30 : 10) ? undefined : (seconds * (1 - share)) / share;
   return `${bar(share)}${left === undefined ? '' : `, ${timeInWords(left)} left`}: ${what}`;
 }

@@ -37,7 +37,7 @@ export function regressionTest(
   ].join('\n')}\n`;
 }
 
-/** How a test comes by the system. */
+/** The imports and the expression by which the test gets the system. */
 function subjectOf({ typed, isModule }: Subject): {
   readonly imports: readonly string[];
   readonly system?: string;

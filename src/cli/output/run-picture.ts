@@ -4,7 +4,7 @@ import { escaped } from '../../reports/page/markup.ts';
 import { code, page, paragraph, scrolling, storyMarkup } from '../../reports/page/page.ts';
 import type { Run } from '../../simulator/options.ts';
 
-/** `command` repeats the run; the name of the file says what is written. */
+/** `command` repeats the run. The file's extension selects the format. */
 export function runPicture(done: Run, file: string, command: string): string {
   const svg = spaceTimeSvg(done);
   if (!/\.html?$/i.test(file)) return svg;

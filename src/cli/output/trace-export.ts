@@ -15,7 +15,7 @@ export interface TraceExport {
   readonly file: string | undefined;
 }
 
-/** Reads `--export FORMAT [FILE]`, and refuses two texts on standard output. */
+/** Parses `--export FORMAT [FILE]`, and rejects two outputs on standard output. */
 export function traceExport(
   words: readonly string[],
   given: { readonly json?: boolean; readonly story?: boolean },

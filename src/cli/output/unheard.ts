@@ -1,4 +1,4 @@
-/** Messages that no state of their receiver takes: mostly a misspelt name. */
+/** Warns of messages that no state of their receiver handles, which usually means a misspelt type. */
 import { type UnheardMessage, unheardMessages } from '../../checker/unheard-messages.ts';
 import { type AnySystem, type RunOptions, run, situationOf } from '../../index.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
@@ -16,7 +16,7 @@ export function unheardWarning(unheard: readonly UnheardMessage[] = [], width: n
 
 type Listener = NonNullable<RunOptions['listener']>;
 
-/** Listens to a run, and then names the messages that nobody takes. */
+/** A listener that collects the unhandled messages of a run. */
 export function listeningForUnheard(
   system: AnySystem,
   situation: Parameters<typeof situationOf>[1],
@@ -35,13 +35,13 @@ export function listeningForUnheard(
   return { listener, unheard };
 }
 
-/** The messages of one run that nobody takes. */
+/** The unhandled messages of one run. */
 export function unheardIn(system: AnySystem, options: RunOptions): readonly UnheardMessage[] {
   const { listener, unheard } = listeningForUnheard(system, options);
   run(system, { ...options, listener });
   return unheard();
 }
 
-/** For a JSON document, in which the field is there only if there are any. */
+/** The JSON field, which is present only if there are any. */
 export const unheardField = (unheard: readonly UnheardMessage[]) =>
   unheard.length === 0 ? {} : { unheard };

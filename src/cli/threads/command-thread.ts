@@ -1,6 +1,6 @@
 /**
- * Runs a command that computes for minutes in a thread of its own. So the main thread can react to Ctrl-C at once, and print
- * what the command has found so far.
+ * Runs a long command in a worker thread, so that the main thread can react to Ctrl-C at once and print the partial
+ * result.
  */
 import { Worker } from 'node:worker_threads';
 import type { ExitCode, Io } from '../io.ts';
@@ -16,12 +16,12 @@ export interface CommandWork {
   readonly screen: Screen;
 }
 
-/** The messages of the thread; `done` is the last. */
+/** Messages from the worker; `done` is the last. */
 export type CommandSaid =
   | { readonly kind: 'out' | 'err' | 'soFar'; readonly text: string }
   | { readonly kind: 'done'; readonly code: ExitCode };
 
-/** The exit code of the command; after Ctrl-C, or if its memory is full, 3 for unknown. */
+/** Returns the command's exit code, or 3 (unknown) after Ctrl-C or when it runs out of memory. */
 export async function commandInThread(argv: readonly string[], io: Io): Promise<ExitCode> {
   const { cwd, width, hasColour, isLive, calledAs } = io;
   const work: CommandWork = { argv, screen: { cwd, width, hasColour, isLive, calledAs } };

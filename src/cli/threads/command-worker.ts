@@ -1,4 +1,4 @@
-/** The code of the thread that command-thread.ts starts. */
+/** The worker that command-thread.ts starts. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { main } from '../command.ts';
 import { readStandardInput } from '../files/reading.ts';

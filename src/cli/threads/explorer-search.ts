@@ -1,4 +1,4 @@
-/** The searches of a served explorer: small ones at once, larger ones in a thread, while the page goes on. */
+/** Runs the searches of the explorer's server: small ones inline, larger ones in a worker thread. */
 import type { Found, Searcher, SearchQuestion } from '../../explorer/index.ts';
 import type { Question } from '../arguments/question.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
@@ -21,7 +21,7 @@ export function searcherOf(named: NamedSystem, cwd: string): Searcher {
 }
 
 async function found(question: Question, named: NamedSystem, hooks: Hooks): Promise<Found> {
-  // The page gets its answer before the search takes this thread.
+  // Lets the response reach the page before the search blocks this thread.
   await new Promise((resolve) => setImmediate(resolve));
   const answer = (await answerIfSmall(question, named)) ?? (await answerInThread(question, hooks));
   if ('memorySpentAt' in answer) return { at: answer.memorySpentAt, because: 'memory' };

@@ -1,4 +1,4 @@
-/** Makes many runs, in this thread or in several. The distribution over threads does not change the results. */
+/** Executes many runs, in this thread or in a worker pool. The results do not depend on the number of workers. */
 import { availableParallelism } from 'node:os';
 import { Tinypool } from 'tinypool';
 import { type AnySystem, UserMistake } from '../../index.ts';
@@ -45,7 +45,7 @@ export async function slicesOf(
   return slices;
 }
 
-/** Makes the runs of all parts, or after Ctrl-C of some. */
+/** Executes the runs of all parts, until Ctrl-C. */
 export async function makeSlices(
   request: SlicesRequest,
   io: Pick<Io, 'cwd' | 'onInterrupt'>,
@@ -60,13 +60,10 @@ export async function makeSlices(
   }
 }
 
-/** The most runs of a slice. After Ctrl-C, those of an unfinished one are lost. */
+/** The maximum number of runs in a slice. Ctrl-C discards unfinished slices. */
 const mostInPart = 100;
 
-/**
- * Slices are small enough to show progress and to share the work evenly, and large enough for the cost of a
- * message.
- */
+/** Slices are small enough for progress updates and load balancing, and large enough to amortise messaging. */
 function partsOf(runs: number, workers: number): readonly Part[] {
   const size = Math.min(mostInPart, Math.max(5, Math.ceil(runs / (workers * 8))));
   return Array.from({ length: Math.ceil(runs / size) }, (_, part) => ({
@@ -75,7 +72,7 @@ function partsOf(runs: number, workers: number): readonly Part[] {
   }));
 }
 
-/** Ctrl-C waits for about this long where runs are made in this thread, or for one run. */
+/** The longest that Ctrl-C goes unnoticed when runs execute in this thread, unless one run takes longer. */
 const deafMs = 200;
 
 async function slicesHere(

@@ -1,4 +1,4 @@
-/** The code of the threads that run-pool.ts starts: each makes some of the runs. */
+/** The worker that run-pool.ts starts. It executes slices of runs. */
 import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import { machinesOf, namedSystem } from '../arguments/system-argument.ts';

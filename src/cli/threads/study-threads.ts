@@ -1,4 +1,4 @@
-/** Makes several comparisons, each in one of a few threads. The distribution over threads does not change the results. */
+/** Runs several studies in a few worker threads. The results do not depend on the number of workers. */
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { UserMistake } from '../../index.ts';
@@ -9,13 +9,13 @@ import { threadEntry } from './thread-entry.ts';
 /** The data of a thread. */
 export interface StudyWork {
   readonly asked: readonly PlainOptions[];
-  /** The number of comparisons that were taken by any thread: each takes the next one. */
+  /** A shared counter from which each worker takes the index of its next study. */
   readonly taken: Int32Array;
-  /** How much of each comparison is done, in thousandths. The main thread reads it while it is busy itself. */
+  /** The progress of each study, in thousandths. Shared, so that the busy main thread can read it. */
   readonly done: Int32Array;
 }
 
-/** The messages of a thread, with the place of the comparison in the list. */
+/** Messages from a worker, each with the index of its study. */
 export type StudySaid =
   | { readonly kind: 'made'; readonly index: number; readonly comparison: Comparison }
   | (Failed & { readonly index: number });
@@ -28,7 +28,7 @@ export interface StudyThreads {
   end(): Promise<void>;
 }
 
-/** The threads take their work themselves, since the main thread is busy with work of its own. */
+/** Workers pull their own work, since the main thread is busy too. */
 export function studyThreads(): StudyThreads {
   const workers: Worker[] = [];
   let done: Int32Array = new Int32Array();
@@ -62,7 +62,7 @@ export function studyThreads(): StudyThreads {
   };
 }
 
-/** Threads do not keep the class of an error. */
+/** An error loses its class when it crosses threads. */
 function errorOf({ isMistake, error }: Failed): Error {
   return isMistake ? new UserMistake(error.message) : error;
 }

@@ -1,4 +1,4 @@
-/** The code of the threads that study-threads.ts starts: each makes one comparison after the other. */
+/** The worker that study-threads.ts starts. It runs one study after another. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { compare } from '../../studies/index.ts';
 import { failed } from './check-thread.ts';

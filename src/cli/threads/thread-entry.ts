@@ -1,6 +1,6 @@
 /**
- * The address of the module that a thread starts with. Node 20 does not pass `--import tsx` on to threads, so
- * in a checkout the thread registers tsx itself, in a module that exports the other one as its default.
+ * The URL of a worker's entry point. Node 20 does not pass `--import tsx` to workers, so in a checkout a wrapper
+ * module registers tsx and re-exports the real one as its default.
  */
 export function threadEntry(module: string): URL {
   if (!import.meta.url.endsWith('.ts')) return new URL(`./${module}.js`, import.meta.url);

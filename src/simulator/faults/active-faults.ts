@@ -1,4 +1,4 @@
-/** The active faults: those that have begun and not ended, and their effect on each node and link. */
+/** Tracks the faults that are currently active, and their combined effect on each node and link. */
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { LastingFault, LinkList, PacketLossFault } from '../../model/situation/faults.ts';
@@ -9,10 +9,10 @@ export interface Occurrence<T = LastingFault> {
   readonly fault: T;
 }
 
-/** The active faults of one node together. */
+/** The combined effect of a node's active faults. */
 export interface NodeFaults {
   readonly paused: boolean;
-  /** Factors on the time of all work of the node, and of its forced writes in addition. */
+  /** Slowdown factors: one for all work of the node, and an additional one for its forced writes. */
   readonly slowness: number;
   readonly diskSlowness: number;
   readonly handlingMs: number;
@@ -36,7 +36,7 @@ const noFaults: NodeFaults = {
   unreadable: false,
 };
 
-/** The active faults of one link together. */
+/** The combined effect of a link's active faults. */
 interface MutableLinkFaults {
   cut: boolean;
   held: boolean;
@@ -50,7 +50,7 @@ export type LinkFaults = Readonly<MutableLinkFaults>;
 export class ActiveFaults {
   readonly #instance: Instance;
   readonly #active = new Map<Occurrence, LinkList | undefined>();
-  /** By source * nodes + target; empty while no fault of links is active. */
+  /** Indexed by source * nodes + target. Empty while no link fault is active. */
   #links: (MutableLinkFaults | undefined)[] = [];
   #nodes = new Map<NodeId, NodeFaults>();
 
@@ -58,13 +58,13 @@ export class ActiveFaults {
     this.#instance = instance;
   }
 
-  /** The fault begins. `links` are those that it concerns; undefined means all. */
+  /** Activates a fault on `links`; undefined means all links. */
   begin(occurrence: Occurrence, links: LinkList | undefined): void {
     this.#active.set(occurrence, links);
     this.#combine();
   }
 
-  /** The fault ends. Returns the links that it concerned. */
+  /** Deactivates a fault, and returns the links that it affected. */
   end(occurrence: Occurrence): LinkList {
     const links = this.#active.get(occurrence) ?? [];
     this.#active.delete(occurrence);
@@ -72,7 +72,7 @@ export class ActiveFaults {
     return links;
   }
 
-  /** A crash ends the faults whose cause is in the processes, such as pauses: those that start next do not have it. */
+  /** A crash ends process-level faults such as pauses: the restarted processes are not affected. */
   endWithProcesses(node: NodeId): void {
     for (const occurrence of this.all()) {
       const { fault } = occurrence;

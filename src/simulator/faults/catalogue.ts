@@ -1,7 +1,6 @@
 /**
- * The catalogue of faults: for each kind its meaning, its fields, and what generated schedules need to know.
- * A run and the reader of fault files check schedules by it, random schedules are drawn from it, and the
- * tables of docs/faults.md are made of it. It is longer than other files, since it is one table.
+ * The fault catalogue: the meaning and fields of each kind of fault, and how to generate it. Validation, random
+ * schedules and the tables of docs/faults.md are all derived from it. The file is long because it is one table.
  */
 import type { Fault } from '../../model/situation/faults.ts';
 import { choiceProblem } from './partitions.ts';
@@ -28,17 +27,17 @@ export interface Field {
   readonly required?: true;
   readonly words?: readonly string[];
   readonly meaning: string;
-  /** The numbers that random faults have in this field. Without it, an optional field is mostly left out. */
+  /** The range from which random faults draw this field. Without it, an optional field is usually omitted. */
   readonly draws?: Draws;
 }
 
-/** Numbers to draw: the mildest value, plus or minus some steps. Failing runs are shrunk towards the mildest. */
+/** A range of random values: the mildest value plus or minus some steps. Shrinking moves towards the mildest. */
 export interface Draws {
   readonly mildest: number;
   readonly step: number;
-  /** The least and the most steps from the mildest value. */
+  /** The minimum and maximum number of steps from the mildest value. */
   readonly steps: readonly [least: number, most: number];
-  /** The range for `--faults swarm`, where it is another one. */
+  /** The range for `--faults swarm`, if it differs. */
   readonly swarm?: readonly [least: number, most: number];
 }
 
@@ -62,7 +61,7 @@ export interface Entry<T> {
   /** Other tools that have this fault. */
   readonly alsoIn: string;
   readonly fields: { readonly [K in Exclude<keyof T, 'fault'>]-?: Field };
-  /** What is wrong with the fields together: the end of a sentence, or undefined. */
+  /** Validates the fields together. Returns the end of an error message, or undefined if they are valid. */
   readonly problem?: (fault: T) => string | undefined;
   readonly needs: Need;
   /**
@@ -71,7 +70,7 @@ export interface Entry<T> {
    * Default: at a drawn time, or after the longest duration that the schedule allows.
    */
   readonly ends?: 'drawn' | 'never';
-  /** It changes what happens, and not only when, so that fuzzing draws it four times as often. */
+  /** The fault changes what happens, not only the timing, so fuzzing draws it four times as often. */
   readonly isFrequent?: true;
 }
 
@@ -90,7 +89,7 @@ const probability = {
   kind: 'probability',
   required: true,
   meaning: 'from 0 to 1, drawn at each delivery of each copy',
-  // At most a half: if more is lost, too few messages arrive to show anything.
+  // At most 50 %: with more loss, too few messages arrive to expose a bug.
   draws: { mildest: 0, step: 0.01, steps: [1, 50] },
 } as const;
 const ofWrites = {

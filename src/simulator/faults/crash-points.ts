@@ -7,7 +7,7 @@ import type { Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import type { CrashFault, CrashPoint, NamedPoint } from '../../model/situation/faults.ts';
 
-/** Counts down to the point on one node. */
+/** Counts down to a crash point on one node. */
 export interface CrashWatch {
   readonly point: CrashPoint;
   /** Occurrences until the point, including the last one. */
@@ -40,7 +40,7 @@ export type Strike =
   /** After the whole step. */
   | { readonly when: 'afterStep' };
 
-/** A step of the node, as it would happen without the crash. */
+/** A dry run of a step, without the crash. */
 export interface TriedStep {
   /** The type of the message that the step handles, if it handles one. */
   readonly received: string | undefined;
@@ -114,7 +114,7 @@ function isNamed({ message, any }: CrashPoint, effect: Executed): boolean {
   return any === undefined && pointName(effect) === message;
 }
 
-/** A crash that happens in a step. */
+/** A crash that is due in the current step. */
 export interface Due {
   readonly fault: CrashFault;
   readonly strike: Strike;
@@ -200,7 +200,7 @@ export function pointName(effect: Executed): string | undefined {
   return recordName(effect.record);
 }
 
-/** The `record` or `type` of a log record, or the record itself if it is a text. */
+/** The `record` or `type` field of a log record, or the record itself if it is a string. */
 export function recordName(record: unknown): string {
   if (typeof record === 'string') return record;
   if (typeof record === 'object' && record !== null) {

@@ -1,10 +1,10 @@
-/** Which nodes may crash: a system can say by its `boundary` that a node does not fail. */
+/** Finds the nodes that may crash. A system's `boundary` can exclude a node from failing. */
 import type { NodeId } from '../../model/machine/effects.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { Instance } from '../../model/system/instance.ts';
 
-/** The nodes whose crash does not lead out of the system's `boundary`, beyond which nothing is asked. */
+/** The nodes whose crash stays within the system's `boundary`. No property is checked outside it. */
 export function failingNodes(instance: Instance): readonly NodeId[] {
   const ids = instance.nodes.map(({ id }) => id);
   const { boundary } = instance.system;
@@ -15,7 +15,7 @@ export function failingNodes(instance: Instance): readonly NodeId[] {
     try {
       return boundary(crashed);
     } catch {
-      // It reads the context of a process that is down, so it does not say which nodes fail.
+      // The boundary reads the context of a crashed process, so it does not restrict which nodes fail.
       return true;
     }
   };

@@ -1,17 +1,17 @@
-/** The links that a partition or a hold concerns. */
+/** Selects the links that a partition or a hold affects. */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { LinkChoice, LinkList, PartitionShape } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { View } from '../../model/system/view.ts';
 
-/** The values of the run on which a choice of links can depend. */
+/** The parts of a run that a link selection can depend on. */
 export interface Moment {
   /** Draws for the order of nodes, 0 <= draw < 1. */
   readonly draw: () => number;
   readonly view: () => View;
 }
 
-/** What is wrong with a choice of links, whatever the system: the end of a sentence, or undefined. */
+/** Validates a link selection, independently of any system. Returns the end of an error message, or undefined. */
 export function choiceProblem(choice: LinkChoice): string | undefined {
   const { groups, links, shape, direction, nodes } = choice;
   const given = [groups, links, shape].filter((one) => one !== undefined).length;
@@ -92,12 +92,12 @@ function pairs(instance: Instance, cut: (from: NodeId, to: NodeId) => boolean): 
   );
 }
 
-/** A random item; all have the same probability. */
+/** A uniformly random item. */
 export function pick<T>(list: readonly T[], draw: () => number): T {
   return list[Math.floor(draw() * list.length)] as T;
 }
 
-/** Shuffles by the algorithm of Fisher and Yates. */
+/** Fisher-Yates shuffle. */
 export function shuffled<T>(list: readonly T[], draw: () => number): readonly T[] {
   const order = [...list];
   for (let last = order.length - 1; last > 0; last--) {

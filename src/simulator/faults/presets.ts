@@ -1,4 +1,4 @@
-/** Presets: named kinds of schedules, drawn from the seed for a system. */
+/** Fault presets: named generators of fault schedules, deterministic in the seed. */
 import { Digest } from '../../model/data/digest.ts';
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import type { Fault, PartitionShape, Schedule, Span } from '../../model/situation/faults.ts';
@@ -11,7 +11,7 @@ import { type Profile, profileOf } from './swarm.ts';
 /** Makes a schedule for a system from a seed. */
 export interface Preset {
   readonly description: string;
-  /** More faults than most protocols promise to survive, so a violation may not be a bug. */
+  /** Exceeds the fault model of most protocols, so a violation may not be a bug. */
   readonly isBeyond?: true;
   readonly make: (instance: Instance, seed: Seed) => Schedule;
   /** Latencies and other settings that the preset draws, if any. */
@@ -263,7 +263,7 @@ export function presetSchedule(instance: Instance, name: string, seed: Seed): Sc
   const schedule = presetOf(name).make(instance, seed);
   const failing = failingNodes(instance);
   if (failing.length === instance.nodes.length) return schedule;
-  // The crash of a node that does not fail is that of another one, if there is any.
+  // A crash of a node that cannot fail is moved to another node, if there is one.
   return schedule.flatMap((fault): Schedule => {
     if (fault.fault !== 'crash' || failing.includes(fault.node)) return [fault];
     const place = instance.nodes.findIndex(({ id }) => id === fault.node);

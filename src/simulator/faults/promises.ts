@@ -1,6 +1,6 @@
 /**
- * What a system promises to survive, by its own declaration. Random schedules contain no other faults unless
- * the user asks for them.
+ * The fault model of a system: the faults that it declares it tolerates. Random schedules contain no others unless
+ * the user names them.
  */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
@@ -8,11 +8,11 @@ import type { Instance } from '../../model/system/instance.ts';
 import { catalogue, type Need } from './catalogue.ts';
 
 export interface Promises {
-  /** Whether the system declares what a fault of this kind needs. */
+  /** Whether the system declares tolerance of this kind of fault. */
   readonly survives: (kind: Fault['fault']) => boolean;
-  /** The nodes that a fault of this kind may concern. */
+  /** The nodes that a fault of this kind may affect. */
   readonly nodesFor: (kind: Fault['fault']) => readonly NodeId[];
-  /** The nodes whose processes all say how they recover. */
+  /** The nodes whose processes all define crash recovery. */
   readonly recovering: readonly NodeId[];
   /** Whether disks may be lost. */
   readonly losesDisks: boolean;

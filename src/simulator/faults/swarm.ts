@@ -61,7 +61,7 @@ export function swarm(
   return profileOf(situationOf(system, options).instance, seed);
 }
 
-/** The profile of a seed for a system whose parameters are filled in. */
+/** The profile of a seed for an instantiated system. */
 export function profileOf(instance: Instance, seed: Seed): Profile {
   const chance = chances(legalSeed(seed));
   const isTimely = instance.timing !== 'asynchronous';
@@ -104,7 +104,7 @@ function drawnLaw(chance: Chances, knob: string, meanMs: number, minMs: number):
 /** What a profile draws a probability for: each kind of fault, and crashes at points or with a lost disk. */
 type Knob = Fault['fault'] | 'crash point' | 'disk loss';
 
-/** A seed keeps its profile when a kind of fault is added: new kinds come after these. */
+/** New kinds of faults come after these, so that adding one does not change the profile of a seed. */
 const first: readonly Knob[] = [
   ...(['loss', 'duplication', 'partition', 'hold', 'delay', 'crash', 'crash point'] as const),
   ...(['pause', 'slow', 'slow-disk', 'failed-write', 'read-error', 'lost-force'] as const),
@@ -114,7 +114,7 @@ const first: readonly Knob[] = [
 const ending: readonly Knob[] = ['restart', 'heal'];
 const knobs = [...new Set([...first, ...faultKinds])].filter((knob) => !ending.includes(knob));
 
-/** Faults that the system promises to survive. Each kind is there with a probability of its own. */
+/** Draws the faults that the system tolerates. Each kind is enabled with its own probability. */
 function hostilePhase(instance: Instance, chance: Chances, hostileMs: number): Schedule {
   const promises = promisesOf(instance);
   const { survives, recovering, losesDisks } = promises;

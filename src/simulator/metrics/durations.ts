@@ -5,22 +5,22 @@
  * `counterpoint/statistics` makes them over HdrHistogram.
  */
 export interface Histogram {
-  /** One more duration, in whole microseconds of virtual time. */
+  /** Records a duration, in whole microseconds of virtual time. */
   record(us: number): void;
   /** A percentile in µs. Without it, durations are only counted. */
   readonly percentile?: (percent: number) => number;
 }
 
-/** The histogram for what is measured, by its name: `latency`, `latency of read`, `span inDoubt`. */
+/** Returns the histogram of a metric by name: `latency`, `latency of read`, `span inDoubt`. */
 export type Histograms = (of: string) => Histogram;
 
-/** What many durations amount to, in ms of virtual time; without any, all but the count are null. */
+/** Summary statistics of durations, in ms of virtual time. If the count is 0, the other fields are null. */
 export interface Durations {
   readonly count: number;
   readonly meanMs: number | null;
   readonly minMs: number | null;
   readonly maxMs: number | null;
-  /** Only where the run was given histograms. */
+  /** Present only if the run was given histograms. */
   readonly percentilesMs?: Percentiles | null;
 }
 
@@ -29,7 +29,7 @@ export const percents = [50, 90, 99, 99.9] as const;
 /** Percentiles in ms. */
 export type Percentiles = Readonly<Record<`p${(typeof percents)[number]}`, number>>;
 
-/** What a recorder has counted, as data; the histogram stays with whoever brought it. */
+/** A recorder's totals as plain data. The histogram belongs to the caller. */
 export interface DurationCounts {
   readonly count: number;
   readonly sumUs: number;
@@ -37,7 +37,7 @@ export interface DurationCounts {
   readonly maxUs: number;
 }
 
-/** Sums stay exact: whole microseconds, of which a number holds 285 years. */
+/** Sums are exact: a number holds 285 years of whole microseconds. */
 export class DurationRecorder {
   #count = 0;
   #sumUs = 0;
@@ -57,7 +57,7 @@ export class DurationRecorder {
     this.#histogram?.record(us);
   }
 
-  /** As if what the other has counted had been recorded here too; for its histogram its owner cares. */
+  /** Merges the totals of another recorder. The caller merges the histograms. */
   add({ count, sumUs, minUs, maxUs }: DurationCounts): void {
     this.#count += count;
     this.#sumUs += sumUs;
@@ -85,7 +85,7 @@ export class DurationRecorder {
   }
 }
 
-/** A bucket of a histogram ends above the longest duration in it, which is known exactly. */
+/** Clamps percentiles to the exact maximum, because a histogram bucket ends above its largest value. */
 function percentilesOf(
   percentile: NonNullable<Histogram['percentile']>,
   maxUs: number,

@@ -1,20 +1,19 @@
 /**
- * Metrics: what a run counted and measured. Every figure is defined, with its formula, in
- * `docs/metrics.md`. Shares lie between 0 and 1, and are null where nothing happened of which they could
- * be one.
+ * The metrics of a run. `docs/metrics.md` defines each one with its formula. Ratios lie between 0 and 1, and are
+ * null if the denominator is 0.
  */
 
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { DropCause } from '../../model/relation/decision.ts';
 import type { Durations } from './durations.ts';
 
-/** Counts of messages between nodes. Sends inside a node are no messages. */
+/** Counts of messages between nodes. Sends within a node are not counted. */
 export interface MessageCounts {
   sent: number;
   delivered: number;
   duplicated: number;
   dropped: number;
-  /** Bytes of what was sent: as `messageBytes` declares, or those of its canonical JSON in UTF-8. */
+  /** Bytes sent: the size that `messageBytes` declares, or else that of the message's canonical JSON in UTF-8. */
   bytes: number;
 }
 
@@ -23,67 +22,70 @@ export interface WriteCounts {
   unforced: number;
 }
 
-/** Of a node: messages that it sent, and messages to it that were delivered, duplicated or dropped. */
+/**
+ * Metrics of one node. It counts the messages that it sent, and those to it that were delivered, duplicated or
+ * dropped.
+ */
 export interface NodeMetrics {
   readonly messages: Readonly<MessageCounts>;
   readonly writes: Readonly<WriteCounts>;
   readonly timersFired: number;
-  /** How often it went down, also by a failed write. */
+  /** The number of crashes, including those caused by a failed write. */
   readonly crashes: number;
   readonly restarts: number;
-  /** Forced writes that failed, and those that the disk only said to have done. */
+  /** Forced writes that failed, and those that the disk acknowledged without persisting them. */
   readonly failedWrites: number;
   readonly lostForces: number;
-  /** Virtual time in which it was neither down nor paused, and the share of the run that this is. */
+  /** Virtual time in which the node was neither down nor paused, and that time as a fraction of the run. */
   readonly upMs: number;
   readonly availability: number | null;
 }
 
-/** Of operations: of all, of one type, or of one client. */
+/** Metrics of a group of operations: all of them, one type, or one client. */
 export interface OperationMetrics {
-  /** Asked for; of a workload also those that their client has not started yet. */
+  /** Requested operations, including those that are still queued at their client. */
   readonly arrived: number;
   /** Started. */
   readonly invoked: number;
   readonly returned: number;
-  /** Of those that returned, how many within the limit `answerWithinMs`. */
+  /** Operations that returned within `answerWithinMs`. */
   readonly inTime: number;
-  /** Of those that returned, how many with an answer in place of the full one (`degraded` of the mark). */
+  /** Operations that returned a fallback response (`degraded` in the mark). */
   readonly degraded: number;
-  /** One for each operation, and one more for each mark `retried` of a client that waits, and each time it is asked again. */
+  /** One for each operation, plus one for each `retried` mark of a waiting client and for each retry by the workload. */
   readonly attempts: number;
   /** Ended with the mark `failed`. */
   readonly errors: number;
-  /** Returned, in a second of virtual time. */
+  /** Returned operations per second of virtual time. */
   readonly throughputPerSecond: number | null;
-  /** From the arrival of an operation, which is its start unless its client made it wait, to its return. */
+  /** From the arrival of an operation to its response, including the time that it was queued at its client. */
   readonly latency: Durations;
-  /** From arrival to start; null where operations do not arrive by themselves. */
+  /** Queueing time, from arrival to start. Null unless operations arrive independently of responses. */
   readonly wait: Durations | null;
-  /** Answered in time, of those of which that is known: not of one that the end of the run cut short. */
+  /** The fraction of operations answered in time. Those that the end of the run left undecided are excluded. */
   readonly availability: number | null;
 }
 
 export interface ClientMetrics extends OperationMetrics {
-  /** Share of the run's time in which no operation of the client waited for longer than the limit. */
+  /** The fraction of the run in which no operation of the client was overdue. */
   readonly availabilityInTime: number | null;
 }
 
-/** Of spans of one name, those that are open at the end counted until then. */
+/** Durations of the spans with one name. Spans that are still open count until the end of the run. */
 export interface SpanMetrics extends Durations {
-  /** How many had no end. */
+  /** The number of spans that never ended. */
   readonly open: number;
   readonly byProcess: Readonly<Record<Address, Durations & { readonly open: number }>>;
 }
 
 export interface Availability {
-  /** The limit: an answer that takes longer comes too late. */
+  /** The deadline for a response. */
   readonly answerWithinMs: number;
-  /** As {@link OperationMetrics.availability}, of all operations. */
+  /** {@link OperationMetrics.availability} over all operations. */
   readonly inRequests: number | null;
-  /** Share of the run's time in which no client waited for longer than the limit. */
+  /** The fraction of the run in which no client had an overdue operation. */
   readonly everyClient: number | null;
-  /** The same for: not every client did. */
+  /** The fraction of the run in which at least one client had no overdue operation. */
   readonly someClient: number | null;
 }
 
@@ -104,11 +106,11 @@ export interface Metrics {
   readonly availability: Availability;
   readonly clients: Readonly<Record<Address, ClientMetrics>>;
   readonly nodes: Readonly<Record<NodeId, NodeMetrics>>;
-  /** How often each mark was left: a mark that never occurs shows what a run never reached. */
+  /** How often each mark was emitted. A missing mark shows what the run never reached. */
   readonly marks: Readonly<Record<string, number>>;
   /** Spans by the name that the system gives them. */
   readonly spans: Readonly<Record<string, SpanMetrics>>;
-  /** Ratios by the name that the system gives them; null where there is nothing to divide by. */
+  /** Ratios by the name that the system gives them; null if the denominator is 0. */
   readonly ratios: Readonly<Record<string, number | null>>;
 }
 

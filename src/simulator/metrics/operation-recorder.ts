@@ -1,4 +1,4 @@
-/** Gathers what metrics say of operations: by type, by client, and how available they found the system. */
+/** Records the metrics of operations: counts and latencies by type and by client, and availability. */
 import type { Address } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import { Fifo } from '../workload/fifo.ts';
@@ -15,10 +15,10 @@ class Group {
   degraded = 0;
   attempts = 0;
   errors = 0;
-  /** Ended without an answer, or with one too late. */
+  /** Ended without a response, or with a late one. */
   failed = 0;
   readonly latency: DurationRecorder;
-  /** Only where operations arrive by themselves: elsewhere none waits. */
+  /** Present only if operations arrive independently of responses. Otherwise none is queued. */
   #wait: DurationRecorder | undefined;
   readonly #histograms: Histograms | undefined;
   readonly #of: string;
@@ -54,7 +54,7 @@ class Group {
 }
 
 export class OperationRecorder {
-  /** The process that is about to start the first operation that arrived at it. */
+  /** The process that is about to start its oldest queued operation. */
   starting: Address | undefined;
   readonly #histograms: Histograms | undefined;
   readonly #answerWithinMs: number;
@@ -62,11 +62,11 @@ export class OperationRecorder {
   readonly #all: Group;
   readonly #byType = new Map<string, Group>();
   readonly #byClient = new Map<Address, Group>();
-  /** By process: what has arrived and was not started. */
+  /** The queued operations of each process. */
   readonly #arrived = new Map<Address, Fifo<Open>>();
-  /** What was started and has not ended, by the name of its call, or else by its process. */
+  /** Operations in progress, by call name, or by process if they have none. */
   readonly #started = new Map<string, Open>();
-  /** Calls whose next failure is not their end. */
+  /** Calls that will be retried, so that their next failure does not end them. */
   readonly #going = new Set<string>();
 
   constructor(answerWithinMs: number, histograms: Histograms | undefined) {
@@ -89,7 +89,7 @@ export class OperationRecorder {
     const call = callOf(data);
     const before = this.#started.get(call ?? process);
     if (before !== undefined && call !== undefined) return this.retried(process, data);
-    // A process has one operation without a name open: the next one gives it up.
+    // A process has at most one unnamed operation in progress: a new one abandons it.
     if (before !== undefined) this.#lost(before, atUs);
     const arrived = this.starting === process ? this.#arrived.get(process)?.take() : undefined;
     const open = arrived ?? this.#asked(process, data, atUs);
@@ -137,7 +137,7 @@ export class OperationRecorder {
     if (open !== undefined) this.#lost(open, atUs);
   }
 
-  /** `isOver`: nothing more can happen, so that what is open will never be answered. */
+  /** `isOver`: no event is left, so open operations will never get a response. */
   finish(atUs: number, isOver: boolean) {
     for (const open of this.#waiting.stillOpen(atUs))
       if (open.late || isOver) for (const group of this.#groupsOf(open)) group.failed++;
@@ -197,12 +197,12 @@ export class OperationRecorder {
   }
 }
 
-/** Whether the answer says that it stands in the place of another. */
+/** Whether the response is a fallback. */
 function isDegraded(data: unknown): boolean {
   return typeof data === 'object' && data !== null && 'degraded' in data && data.degraded === true;
 }
 
-/** `BEGIN`, `write`: by what an operation is called. */
+/** The type of an operation, such as `BEGIN` or `write`. */
 function operationType(data: unknown): string {
   if (typeof data === 'string') return data;
   if (typeof data === 'object' && data !== null && 'type' in data && typeof data.type === 'string')
@@ -211,8 +211,8 @@ function operationType(data: unknown): string {
 }
 
 /**
- * The process, or for an instance of a family, `node/family/key`, the family: instances come and go, and
- * what is kept of each would grow with the run.
+ * The address under which metrics are kept. Instances of a family (`node/family/key`) share that of the family, so
+ * that memory does not grow with the run.
  */
 export function lastingAddress(process: Address): Address {
   const first = process.indexOf('/');

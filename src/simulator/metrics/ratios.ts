@@ -1,4 +1,4 @@
-/** The ratios that a system declares: one figure of a run's metrics over another. */
+/** Computes the ratios that a system declares: one metric divided by another. */
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import type { Ratio } from '../../model/system/system.ts';
 import type { Metrics } from './metrics.ts';
@@ -16,7 +16,7 @@ export function withRatios(
   return { ...metrics, ratios };
 }
 
-/** Groups whose members only come up as the run has them: one that did not was counted zero times. */
+/** Groups whose keys appear only when they occur. A missing key counts as 0. */
 const open = ['messagesByType', 'marks'];
 
 function figureAt(metrics: Omit<Metrics, 'ratios'>, path: string, ratio: string): number | null {

@@ -1,4 +1,4 @@
-/** Gathers the metrics of a run as it goes. What it keeps does not grow with the run. */
+/** Records the metrics of a run incrementally, in constant memory. */
 
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { Executed, RoutedEnvelope } from '../../model/node/node.ts';
@@ -10,7 +10,6 @@ import { type MessageCounts, type Metrics, type NodeMetrics, noMessages } from '
 import { OperationRecorder } from './operation-recorder.ts';
 import { SpanRecorder } from './span-recorder.ts';
 
-/** What a recorder must know. */
 export interface RecorderOptions {
   /** By index. */
   readonly nodes: readonly NodeId[];
@@ -31,12 +30,12 @@ interface NodeCounts {
   restarts: number;
   failedWrites: number;
   lostForces: number;
-  /** Since when it is up; undefined while it is not. */
+  /** When the node came up; undefined while it is down or paused. */
   upSince: number | undefined;
   upUs: number;
 }
 
-/** A node begins or ceases to be up. */
+/** A node goes up or down. */
 interface Turn {
   readonly node: number;
   readonly up: boolean;
@@ -51,7 +50,7 @@ export class MetricsRecorder {
   readonly #drops = { loss: 0, cut: 0, down: 0, overflow: 0 };
   readonly #marks = new Map<string, number>();
   readonly #isUp: boolean[];
-  /** Those since the last decision: a run ends with it, and what came later was after its end. */
+  /** Changes since the last decision. They do not count if the run ends with that decision. */
   #turns: Turn[] = [];
   readonly #operations: OperationRecorder;
   readonly #spans: SpanRecorder;
@@ -141,17 +140,17 @@ export class MetricsRecorder {
     this.#node(node).restarts++;
   }
 
-  /** An operation of a workload has arrived, and waits for its client to start it. */
+  /** Records that an operation of the workload is queued at its client. */
   arrived(process: Address, operation: unknown, atUs: number): void {
     this.#operations.arrived(process, operation, atUs);
   }
 
-  /** What the process is asked for next is what arrived first. */
+  /** Announces that the process will start its oldest queued operation next. */
   starting(process: Address | undefined): void {
     this.#operations.starting = process;
   }
 
-  /** The failure of which the next mark tells is not the end of that operation. */
+  /** Announces that the call will be retried, so that the next `failed` mark does not end it. */
   goesOn(call: string): void {
     this.#operations.goesOn(call);
   }
@@ -160,7 +159,7 @@ export class MetricsRecorder {
     this.#operations.givenUp(call, atUs);
   }
 
-  /** To be told after whatever may have changed it; saying the same again changes nothing. */
+  /** Records whether a node is up. Idempotent. */
   isUp(node: number, up: boolean, atUs: number): void {
     if (up === this.#isUp[node]) return;
     this.#isUp[node] = up;
@@ -168,7 +167,7 @@ export class MetricsRecorder {
     this.#listener?.isUp?.(this.#idOf(node), up, atUs);
   }
 
-  /** `isOver`: nothing was left that could happen. */
+  /** `isOver`: no event was left. */
   metrics(atUs: number, isOver: boolean): Omit<Metrics, 'ratios'> {
     this.#settle(atUs);
     const sum = (of: (node: NodeCounts) => number): number =>

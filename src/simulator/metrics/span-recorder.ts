@@ -1,4 +1,4 @@
-/** Spans: on each process from one mark to the next of another name. */
+/** Spans: the time on one process from a start mark to the next end mark. */
 import type { Address } from '../../model/machine/effects.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import type { Span } from '../../model/system/system.ts';
@@ -6,14 +6,14 @@ import { DurationRecorder, type Histograms } from './durations.ts';
 import type { SpanMetrics } from './metrics.ts';
 import { lastingAddress } from './operation-recorder.ts';
 
-/** One span on one process, in ms; `toMs` is null when it had no end. */
+/** One span on one process, in ms; `toMs` is null if it never ended. */
 export interface SeenSpan {
   readonly process: Address;
   readonly fromMs: number;
   readonly toMs: number | null;
 }
 
-/** The spans in a trace one by one, in the order of their beginnings. */
+/** The spans of a trace, ordered by start time. */
 export function spansIn(trace: readonly TraceEntry[], span: Span): readonly SeenSpan[] {
   const seen: { process: Address; fromMs: number; toMs: number | null }[] = [];
   const open = new Map<Address, number>();
@@ -32,8 +32,8 @@ export function spansIn(trace: readonly TraceEntry[], span: Span): readonly Seen
 }
 
 /**
- * The mark in the book of open spans; when the span ends with it, since when it was open. A second start,
- * such as that of a participant which recovers prepared, goes on with the first.
+ * Updates the open spans with a mark, and returns the start time if the mark ends one. A second start mark, as from
+ * a participant that recovers in the prepared state, continues the open span.
  */
 function moved(
   { from, to }: Span,
@@ -53,11 +53,11 @@ interface NamedSpan extends Span {
   readonly name: string;
   readonly all: DurationRecorder;
   readonly byProcess: Map<Address, DurationRecorder>;
-  /** Since when each process is in one, in µs. */
+  /** The start time of each process's open span, in µs. */
   readonly open: Map<Address, number>;
 }
 
-/** Gathers the spans of a run as it goes. */
+/** Records the spans of a run incrementally. */
 export class SpanRecorder {
   readonly #spans: readonly NamedSpan[];
 

@@ -1,22 +1,21 @@
 /**
- * Who waits too long: availability in time. A client that was asked for an operation longer ago than the
- * limit, and has no answer, is not served. The time that any, and that all clients are not is summed up
- * as it passes, so that only the operations under way are kept.
+ * Time-based availability. A client is unserved while it has an overdue operation. The time in which any or all
+ * clients are unserved is accumulated as it passes, so only operations in progress are stored.
  */
 import type { Address } from '../../model/machine/effects.ts';
 
-/** An operation that somebody waits for. */
+/** An operation in progress. */
 export interface Open {
   readonly client: Address;
   readonly type: string;
-  /** When it arrived, which is when it was started unless its client made it wait. */
+  /** The arrival time, which is before the start if the operation was queued at its client. */
   readonly askedAt: number;
 }
 
 interface Client {
-  /** Operations that have waited for longer than the limit. */
+  /** The number of overdue operations. */
   late: number;
-  /** Since when there are any. */
+  /** Since when there has been one. */
   lateSince: number;
   lateUs: number;
 }
@@ -25,10 +24,10 @@ interface Client {
 export class Waiting {
   readonly #limitUs: number;
   readonly #clients = new Map<Address, Client>();
-  /** Each in the order of asking: those within the limit, and the others. */
+  /** Operations within the deadline, and overdue ones, each in order of arrival. */
   readonly #open = new Set<Open>();
   readonly #late = new Set<Open>();
-  /** The time in which this number of clients was not served. */
+  /** Total time, indexed by the number of unserved clients. */
   readonly #timeByLate: number[] = [0];
   #lateClients = 0;
   #now = 0;
@@ -45,7 +44,7 @@ export class Waiting {
     return open;
   }
 
-  /** The operations still open; `late` are those for which an answer would come too late. */
+  /** The operations in progress; `late` marks the overdue ones. */
   stillOpen(now: number): readonly (Open & { readonly late: boolean })[] {
     this.#advance(now);
     return [
@@ -54,7 +53,7 @@ export class Waiting {
     ];
   }
 
-  /** The share of the time until now in which every client was served, and in which any was. */
+  /** The fractions of the time so far in which every client, and at least one, was served. */
   shares(now: number): { readonly everyClient: number; readonly someClient: number } | undefined {
     this.#advance(now);
     if (this.#clients.size === 0) return undefined;
@@ -65,14 +64,14 @@ export class Waiting {
     };
   }
 
-  /** The share of the time until now in which the client was served. */
+  /** The fraction of the time so far in which the client was served. */
   shareOf(client: Address, now: number): number {
     this.#advance(now);
     const { late, lateSince, lateUs } = this.#client(client);
     return now === 0 ? 1 : 1 - (lateUs + (late > 0 ? now - lateSince : 0)) / now;
   }
 
-  /** It is answered, or never will be; whether it was within the limit. */
+  /** Ends an operation, with or without a response. Returns whether it met the deadline. */
   ended(open: Open, now: number): boolean {
     this.#advance(now);
     if (this.#open.delete(open)) return true;
@@ -85,7 +84,7 @@ export class Waiting {
     return false;
   }
 
-  /** Lets time pass: on the way, operations become late in the order in which they were asked. */
+  /** Advances time. Operations become overdue in order of arrival. */
   #advance(now: number): void {
     for (const open of this.#open) {
       const lateAt = open.askedAt + this.#limitUs;

@@ -69,7 +69,7 @@ function gapLaw(perSecond: number): Distribution {
   return exponential(1000 / perSecond);
 }
 
-/** Limit, because phases without a length would go on forever. */
+/** Bounds the loop, which would not end if all phases had length 0. */
 const mostIdlePhases = 100_000;
 
 function bursts(

@@ -1,4 +1,4 @@
-/** The records of the workload driver: clients, their users and streams, and the calls that are open. */
+/** The state of the workload driver: client queues, users, arrival streams and open calls. */
 import type { EventObject } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { Address } from '../../model/machine/effects.ts';
@@ -9,7 +9,7 @@ import type { ArrivalTimes } from './arrivals.ts';
 import type { Fifo } from './fifo.ts';
 import type { DrawnOperation } from './mixing.ts';
 
-/** An operation that has arrived at its client. */
+/** An operation that is queued at its client. */
 export interface Asking {
   readonly operation: EventObject;
   /** Undefined if no user waits for the result. */
@@ -32,7 +32,7 @@ export interface OpenCall {
   stage: 'waiting' | 'asked' | 'pausing' | 'over';
 }
 
-/** The operations that have arrived at a client and have not been started. */
+/** The queue of a client: operations that have arrived and have not started. */
 export interface Line {
   readonly process: Address;
   readonly node: number;
@@ -65,7 +65,7 @@ export interface Stream extends Source {
   readonly times: ArrivalTimes;
 }
 
-/** Operations of a list that arrive at times of their own. */
+/** Listed operations that have their own arrival times. */
 export interface Listed {
   readonly kind: 'listed';
   readonly line: Line;
@@ -73,7 +73,7 @@ export interface Listed {
   next: number;
 }
 
-/** The cause of an event of the workload: an arrival, the end of a think time, or a time-out or pause of retries. */
+/** The cause of a workload event: an arrival, the end of a think time, a timeout, or the end of a retry backoff. */
 export type Cause =
   | User
   | Stream

@@ -1,4 +1,4 @@
-/** A first-in, first-out queue. Taking the first item does not move the others. */
+/** A FIFO queue with amortised O(1) removal. */
 export class Fifo<T> {
   #items: T[] = [];
   #head = 0;

@@ -23,7 +23,7 @@ import type { Asking, Cause, Line, Listed, OpenCall, Source, Stream, User } from
 import { Fifo } from './fifo.ts';
 import { type DrawnOperation, drawOperation } from './mixing.ts';
 
-/** An operation that the client starts now. */
+/** An operation that the client is starting. */
 export interface Begun {
   readonly asking: Asking;
   readonly attempt: number;
@@ -103,7 +103,7 @@ export class WorkloadDriver {
     }
   }
 
-  /** Whether an answer has made the event void. */
+  /** Whether a response has made the event obsolete. */
   isVoid({ cause }: PendingAsk): boolean {
     if (cause.kind !== 'timeout' && cause.kind !== 'again') return false;
     const { stage, attempts } = cause.call;
@@ -118,7 +118,7 @@ export class WorkloadDriver {
   /** The operation that the client starts next. */
   first(process: Address): EventObject | undefined {
     const waiting = this.#lines.get(process)?.waiting;
-    // An answer may arrive while a retry still waits.
+    // A response may arrive while its retry is still queued.
     while (waiting?.first?.call?.stage === 'over') waiting.take();
     return waiting?.first?.operation;
   }
@@ -169,7 +169,7 @@ export class WorkloadDriver {
     else this.#end(call);
   }
 
-  /** Users of a crashed client stop waiting, unless they have a time-out of their own. */
+  /** Users of a crashed client stop waiting, unless they have their own timeout. */
   crashed(node: number): void {
     for (const call of this.#calls.values())
       if (
