@@ -3,9 +3,9 @@ import { type Command, CommanderError } from 'commander';
 import { isUserMistake, UserMistake } from '../model/data/errors.ts';
 import { trackInputs } from './files/inputs.ts';
 import type { ExitCode, Io } from './io.ts';
-import { callMistake } from './mistakes.ts';
 import { notes } from './output/words.ts';
 import { programOf } from './program.ts';
+import { usageError } from './usage-errors.ts';
 
 /** Runs the command with these arguments and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
@@ -21,19 +21,19 @@ export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
     );
   const program = programOf(io, finish, finishLong);
   try {
-    refuseEmpty(argv);
-    refuseSwallowed(program, argv);
+    rejectEmptyArgument(argv);
+    rejectMissingValue(program, argv);
     await trackInputs(() => program.parseAsync([...argv], { from: 'user' }));
     return code;
   } catch (error) {
-    return told(error, program, argv, io);
+    return reportError(error, program, argv, io);
   }
 }
 
-function told(error: unknown, program: Command, argv: readonly string[], io: Io): ExitCode {
+function reportError(error: unknown, program: Command, argv: readonly string[], io: Io): ExitCode {
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return 0;
-    io.err(`${callMistake(error, program, argv, io.calledAs)}\n`);
+    io.err(`${usageError(error, program, argv, io.calledAs)}\n`);
     return 2;
   }
   if (isUserMistake(error)) {
@@ -45,7 +45,7 @@ function told(error: unknown, program: Command, argv: readonly string[], io: Io)
 }
 
 /** An unset shell variable leaves an empty argument, which as a path would mean the current folder. */
-function refuseEmpty(argv: readonly string[]): void {
+function rejectEmptyArgument(argv: readonly string[]): void {
   const place = argv.indexOf('');
   const before = argv[place - 1];
   // These two options have their own error message.
@@ -56,7 +56,7 @@ function refuseEmpty(argv: readonly string[]): void {
 }
 
 /** Commander would take the next option as the value: `--trace --json` would write a file named --json. */
-function refuseSwallowed(program: Command, argv: readonly string[]): void {
+function rejectMissingValue(program: Command, argv: readonly string[]): void {
   const command = program.commands.find((one) => one.name() === argv[0]);
   for (const [index, word] of argv.entries()) {
     const option = command?.options.find((one) => one.long === word);

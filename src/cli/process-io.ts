@@ -14,7 +14,7 @@ export function processIo(): Io {
       stderr.write(printable(text));
     },
     readInput: readStandardInput,
-    cwd: folderOfUser(env),
+    cwd: workingDirectory(env),
     width: widthOf(stdout, env),
     hasColour: showsColour(stdout, env),
     isLive: stderr.isTTY === true && env.TERM !== 'dumb',
@@ -55,38 +55,38 @@ function showsColour(stdout: NodeJS.WriteStream, env: NodeJS.ProcessEnv): boolea
  * npm starts a script in the folder of the package; INIT_CWD is the folder of the user. An installed package may be
  * called by a script of the same name in the user's package.
  */
-function folderOfUser(env: NodeJS.ProcessEnv): string {
+function workingDirectory(env: NodeJS.ProcessEnv): string {
   const isScript = isCheckout && env.npm_lifecycle_event === 'counterpoint';
   return (isScript ? env.INIT_CWD : undefined) ?? process.cwd();
 }
 
 /** The signals of Ctrl-C, and of `kill`, `timeout` and containers. */
-const endings = ['SIGINT', 'SIGTERM'] as const;
+const stopSignals = ['SIGINT', 'SIGTERM'] as const;
 
 /**
  * `timeout` signals both the process and its group, and npm forwards a signal that the terminal has already sent. A
  * signal within this time is treated as a duplicate.
  */
-const echoMs = 300;
+const duplicateSignalMs = 300;
 
 /** The first signal ends the work with the results so far; the second ends the process at once. */
 function onInterrupt(stop: () => void): () => void {
   const ignore = (): void => {
-    for (const signal of endings) process.off(signal, once);
+    for (const signal of stopSignals) process.off(signal, once);
   };
   const once = (): void => {
     ignore();
-    ignoreEchoes();
+    ignoreDuplicateSignals();
     stop();
   };
-  for (const signal of endings) process.on(signal, once);
+  for (const signal of stopSignals) process.on(signal, once);
   return ignore;
 }
 
-function ignoreEchoes(): void {
+function ignoreDuplicateSignals(): void {
   const nothing = (): void => {};
-  for (const signal of endings) process.on(signal, nothing);
+  for (const signal of stopSignals) process.on(signal, nothing);
   setTimeout(() => {
-    for (const signal of endings) process.off(signal, nothing);
-  }, echoMs).unref();
+    for (const signal of stopSignals) process.off(signal, nothing);
+  }, duplicateSignalMs).unref();
 }

@@ -1,28 +1,28 @@
 /** The actions of the page. Each validates its input and returns the next session. */
 import { UserMistake } from '../model/index.ts';
-import { comparedWith, runOfText } from './comparison.ts';
-import { randomOffer, ranOn } from './drive.ts';
-import { stopWords } from './labels.ts';
+import { autoStep, randomOffer } from './auto-step.ts';
+import { comparedWith, parseSelectedRun } from './comparison.ts';
+import { describeStop } from './labels.ts';
 import type { Offer } from './offers.ts';
 import {
-  applied,
+  applyDecision,
   type ExplorerSession,
-  jumped,
+  jumpTo,
   redone,
-  returned,
+  returnToFile,
   type Settings,
   undone,
   withSettings,
 } from './session.ts';
 
 /** The next session, and an optional message for the page. */
-export interface Done {
+export interface ActionResult {
   readonly session: ExplorerSession;
-  readonly said?: string;
+  readonly message?: string;
 }
 
 type Body = Readonly<Record<string, unknown>>;
-type Action = (session: ExplorerSession, offers: readonly Offer[], body: Body) => Done;
+type Action = (session: ExplorerSession, offers: readonly Offer[], body: Body) => ActionResult;
 
 export const actions: Readonly<Record<string, Action>> = {
   apply: (session, offers, { offer }) => {
@@ -31,33 +31,34 @@ export const actions: Readonly<Record<string, Action>> = {
       throw new UserMistake(
         `the offer is ${JSON.stringify(offer) ?? 'missing'}; it must be a whole number from 0 to ${offers.length - 1}`,
       );
-    return { session: applied(session, chosen.decision) };
+    return { session: applyDecision(session, chosen.decision) };
   },
   undo: (session) => ({ session: undone(session) }),
   redo: (session) => ({ session: redone(session) }),
-  jump: (session, _, { step }) => ({ session: jumped(session, step as number) }),
-  return: (session) => ({ session: returned(session) }),
+  jump: (session, _, { step }) => ({ session: jumpTo(session, step as number) }),
+  return: (session) => ({ session: returnToFile(session) }),
   settings: (session, _, body) => ({ session: withSettings(session, settingsOf(body)) }),
   compare: (session, _, { run, name }) => {
     const called = typeof name === 'string' ? name : 'the file';
-    return { session: comparedWith(session, runOfText(run, called), called) };
+    return { session: comparedWith(session, parseSelectedRun(run, called), called) };
   },
   alone: (session) => ({ session: { ...session, other: undefined } }),
   'run-on': (session) => {
-    const { session: next, steps, stop } = ranOn(session);
-    return { session: next, said: stopWords(stop, steps) };
+    const { session: next, steps, stop } = autoStep(session);
+    return { session: next, message: describeStop(stop, steps) };
   },
   random: (session) => {
     const offer = randomOffer(session);
-    if (offer === undefined) return { session, said: 'Nothing can happen, so nothing was drawn.' };
-    return { session: applied(session, offer.decision) };
+    if (offer === undefined)
+      return { session, message: 'Nothing can happen, so nothing was drawn.' };
+    return { session: applyDecision(session, offer.decision) };
   },
 };
 
 function settingsOf(body: Body): Partial<Settings> {
   const changed: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(body)) {
-    const legal = Object.hasOwn(legalSettings, name) ? legalSettings[name] : undefined;
+    const legal = Object.hasOwn(settingValidators, name) ? settingValidators[name] : undefined;
     if (legal === undefined) continue;
     if (!legal.test(value))
       throw new UserMistake(`${name} is ${JSON.stringify(value)}; it must be ${legal.words}`);
@@ -68,7 +69,7 @@ function settingsOf(body: Body): Partial<Settings> {
 
 const isSwitch = { test: (value: unknown) => typeof value === 'boolean', words: 'true or false' };
 
-const legalSettings: Readonly<
+const settingValidators: Readonly<
   Record<string, { readonly test: (value: unknown) => boolean; readonly words: string }>
 > = {
   timing: {

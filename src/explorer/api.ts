@@ -1,9 +1,9 @@
 /** The interface between the page and a session. A server implements it over HTTP, a standalone page directly. */
-import type { Conversation } from './conversation.ts';
+import type { SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 
 /** Everything that the page shows. */
-export type PageState = ReturnType<Conversation['state']>;
+export type PageState = ReturnType<SessionController['state']>;
 export type ActionBody = Readonly<Record<string, unknown>>;
 export type Diagram = 'diagram' | 'here' | 'there';
 
@@ -12,9 +12,9 @@ export interface ExplorerApi {
   /** Rejects with an error whose `status` is 409 if `body.version` is out of date. */
   act(name: string, body: ActionBody): Promise<PageState>;
   /** The progress of the search. */
-  finding(): Promise<ReturnType<Conversation['finding']>>;
+  finding(): Promise<ReturnType<SessionController['finding']>>;
   /** The vertical position of each step in the diagram. */
-  moments(): Promise<ReturnType<Conversation['moments']>>;
+  moments(): Promise<ReturnType<SessionController['moments']>>;
   charts(): Promise<DrawnCharts>;
   diagramUrl(diagram: Diagram, version: number): string;
   /** Only in a standalone page. */

@@ -10,7 +10,7 @@ import {
 import type { NodeState } from '../model/node/node.ts';
 import { describeDecision } from '../model/relation/decision.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
-import { decisionLabel, entryInWords } from './labels.ts';
+import { decisionLabel, describeLogEntry } from './labels.ts';
 import { wholeStep } from './offers.ts';
 import { type ExplorerSession, openFile, type Visit } from './session.ts';
 
@@ -85,11 +85,11 @@ export function nodesAfter(
   ];
   return ids.map((node) => {
     const [one, other] = [nodeAfter(here, node, step), nodeAfter(there, node, step)];
-    const [a, b] = [stateWords(one), stateWords(other)];
+    const [a, b] = [describeState(one), describeState(other)];
     const differs = (one && nodeKey(one)) !== (other && nodeKey(other));
     if (!differs || a !== b || one === undefined || other === undefined)
       return { node, here: a, there: b, differs };
-    const [log, otherLog] = [logWords(one), logWords(other)];
+    const [log, otherLog] = [describeLog(one), describeLog(other)];
     return log === otherLog
       ? { node, here: a, there: `${b}, with another context or other timers`, differs }
       : { node, here: `${a}; log: ${log}`, there: `${b}; log: ${otherLog}`, differs };
@@ -106,16 +106,16 @@ function nodeAfter(
   return definition && visit?.state.nodes[definition.index];
 }
 
-function stateWords(node: NodeState | undefined): string {
+function describeState(node: NodeState | undefined): string {
   if (node === undefined) return 'not in this run';
   if (!node.up) return 'down';
   const states = node.running.map(({ state }) => describeValue(state.snapshot.value));
   return states.filter((state) => state !== '').join(', ') || 'up';
 }
 
-function logWords({ disk }: NodeState): string {
+function describeLog({ disk }: NodeState): string {
   const entries = disk.log.map(
-    (entry, place) => `${entryInWords(entry)}${place < disk.durable ? '' : ' (not durable)'}`,
+    (entry, place) => `${describeLogEntry(entry)}${place < disk.durable ? '' : ' (not durable)'}`,
   );
   return entries.length === 0 ? 'empty' : entries.join(', ');
 }
@@ -142,7 +142,7 @@ export function comparedWith(
 }
 
 /** Parses a run file that the user has selected on the page. */
-export function runOfText(text: unknown, name: string): RunFile {
+export function parseSelectedRun(text: unknown, name: string): RunFile {
   try {
     const lines = String(text)
       .split('\n')
@@ -163,7 +163,7 @@ const numbers = new WeakMap<readonly Visit[], number>();
 let last = 0;
 
 /** The comparison at the current step, for the page. */
-export function shownComparison(session: ExplorerSession) {
+export function comparisonView(session: ExplorerSession) {
   const { other, path, position } = session;
   if (other === undefined) return undefined;
   const number = numbers.get(path) ?? ++last;

@@ -6,7 +6,7 @@ import { statechart } from '../reports/diagrams/statechart.ts';
 import { chartKey, type DrawnCharts } from './machine-charts.ts';
 
 /** Draws each machine once, without the palette, which the page has already. */
-export async function drawnCharts(...instances: readonly Instance[]): Promise<DrawnCharts> {
+export async function drawCharts(...instances: readonly Instance[]): Promise<DrawnCharts> {
   const nodes = instances.flatMap((instance) => instance.nodes);
   const hosted = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
   const machines = new Map(hosted.map(({ stepper: { machine } }) => [chartKey(machine), machine]));
@@ -21,7 +21,7 @@ export async function drawnCharts(...instances: readonly Instance[]): Promise<Dr
  * Variants of the instance with one parameter changed: a link may open a run with other parameters, and some
  * parameters select machines. For numbers, the smallest values are tried, since 0 often omits a machine.
  */
-export function otherForms({ system, parameters }: Instance): readonly Instance[] {
+export function parameterVariants({ system, parameters }: Instance): readonly Instance[] {
   const specs: ParameterSpecs = system.parameters ?? {};
   return Object.entries(specs).flatMap(([name, given]) => {
     const { default: usual, oneOf, min = 0 } = specificationOf(given);

@@ -1,37 +1,43 @@
 /** A search that the page has started, with its progress and result. */
 import type { Progress } from '../checker/index.ts';
 import { isUserMistake, type RunFile, UserMistake } from '../model/index.ts';
-import { ahead, type Found, questionFrom, type Search, type Searcher } from './search.ts';
 import {
-  type Answer,
-  answersOf,
+  queryFrom,
+  type Search,
+  type Searcher,
+  type SearchOutcome,
+  withContinuation,
+} from './search.ts';
+import {
+  describeFaultBudget,
+  describeProgress,
+  describeResult,
   nearestViolation,
   notesOf,
-  progressWords,
-  remainingWords,
-  resultWords,
-} from './search-words.ts';
+  type PropertyResult,
+  propertyResults,
+} from './search-text.ts';
 import { type ExplorerSession, here } from './session.ts';
 
 /** What the page shows of a search. */
-export interface ShownFinding {
+export interface SearchView {
   readonly status: 'running' | 'done' | 'failed';
   /** The step from which the search started. */
   readonly step: number;
   readonly words: string;
   /** The bounds of the search. */
   readonly within: string;
-  readonly answers: readonly (Omit<Answer, 'run'> & { readonly hasRun: boolean })[];
+  readonly answers: readonly (Omit<PropertyResult, 'run'> & { readonly hasRun: boolean })[];
   readonly notes: readonly string[];
 }
 
 export class Finding {
   readonly #asked: ExplorerSession;
   readonly #search: Search;
-  #status: ShownFinding['status'] = 'running';
+  #status: SearchView['status'] = 'running';
   #words = 'The search begins.';
   #within = '';
-  #answers: readonly Answer[] = [];
+  #answers: readonly PropertyResult[] = [];
   #notes: readonly string[] = [];
 
   /** `done` receives the session extended by the shortest counterexample, if there is one. */
@@ -42,8 +48,8 @@ export class Finding {
     done: (asked: ExplorerSession, next: ExplorerSession | undefined) => boolean,
   ) {
     this.#asked = session;
-    this.#search = searcher(questionFrom(session, property), (progress: Progress) => {
-      if (this.#status === 'running') this.#words = `Searching: ${progressWords(progress)}.`;
+    this.#search = searcher(queryFrom(session, property), (progress: Progress) => {
+      if (this.#status === 'running') this.#words = `Searching: ${describeProgress(progress)}.`;
     });
     this.#search.found.then(
       (found) => this.#finish(found, done),
@@ -63,7 +69,7 @@ export class Finding {
     if (this.isRunning) this.#search.stop();
   }
 
-  shown(): ShownFinding {
+  shown(): SearchView {
     return {
       status: this.#status,
       step: this.#asked.position,
@@ -84,29 +90,31 @@ export class Finding {
       throw new UserMistake(
         `the last search has no run to show for ${JSON.stringify(property) ?? 'that'}`,
       );
-    return ahead(this.#asked, run);
+    return withContinuation(this.#asked, run);
   }
 
   #finish(
-    found: Found,
+    found: SearchOutcome,
     done: (asked: ExplorerSession, next: ExplorerSession | undefined) => boolean,
   ): void {
     const { position } = this.#asked;
     this.#status = 'done';
     if (!('result' in found)) {
       const why = found.because === 'memory' ? 'the memory was full' : 'the search was stopped';
-      this.#words = `Not known: ${why} after ${progressWords(found.at)}. No violation was found up to there.`;
+      this.#words = `Not known: ${why} after ${describeProgress(found.at)}. No violation was found up to there.`;
       return;
     }
     const { result } = found;
     const { faults } = here(this.#asked).state;
     const run = nearestViolation(result)?.counterexample as RunFile | undefined;
-    const next = run && run.decisions.length > position ? ahead(this.#asked, run) : undefined;
-    this.#answers = answersOf(result, position);
+    const next =
+      run && run.decisions.length > position ? withContinuation(this.#asked, run) : undefined;
+    this.#answers = propertyResults(result, position);
     this.#notes = notesOf(result);
     const { scope, timing } = result;
-    this.#within = scope === undefined ? '' : `${timing} timing, ${remainingWords(scope, faults)}`;
+    this.#within =
+      scope === undefined ? '' : `${timing} timing, ${describeFaultBudget(scope, faults)}`;
     const isAhead = done(this.#asked, next);
-    this.#words = resultWords(result, position, isAhead);
+    this.#words = describeResult(result, position, isAhead);
   }
 }

@@ -3,9 +3,9 @@ import { type AnySystem, isUserMistake, type RunFile } from '../model/index.ts';
 import { linkedRun, linkOf } from '../reports/page/run-link.ts';
 import type { ExplorerApi } from './api.ts';
 import { comparedWith } from './comparison.ts';
-import { Conversation, Refusal } from './conversation.ts';
+import { RequestError, SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
-import { answerPage, isInWorker, pageSearcher } from './page-worker.ts';
+import { handleSearches, isInWorker, pageSearcher } from './page-worker.ts';
 import { saved } from './save.ts';
 import { openFile, openSession, type SessionOptions } from './session.ts';
 
@@ -26,40 +26,40 @@ export function inPage(
   { file, other, charts = {}, canSearch = true, ...options }: InPageOptions = {},
 ): ExplorerApi | undefined {
   if (isInWorker()) {
-    answerPage(system);
+    handleSearches(system);
     return undefined;
   }
   const begun = (one: RunFile | undefined) =>
     one === undefined ? openSession(system, options) : openFile(system, one, options);
-  const conversation = new Conversation(
+  const controller = new SessionController(
     other === undefined ? begun(file) : comparedWith(begun(file), other.file, other.name),
     canSearch ? pageSearcher() : undefined,
   );
   const openLink = async (link: string) => {
     try {
       const session = begun(await linkedRun(link, options.named ?? system.name));
-      return conversation.become({ ...session, position: session.path.length - 1 });
+      return controller.setSession({ ...session, position: session.path.length - 1 });
     } catch (error) {
-      if (isUserMistake(error)) throw new Refusal(400, error.message);
-      throw new Refusal(400, 'the link does not hold a run of this system');
+      if (isUserMistake(error)) throw new RequestError(400, error.message);
+      throw new RequestError(400, 'the link does not hold a run of this system');
     }
   };
   return {
-    state: async () => conversation.state(),
-    act: async (name, body) => conversation.act(name, body),
-    finding: async () => conversation.finding(),
-    moments: async () => conversation.moments(),
+    state: async () => controller.state(),
+    act: async (name, body) => controller.act(name, body),
+    finding: async () => controller.finding(),
+    moments: async () => controller.moments(),
     charts: async () => charts,
     diagramUrl(diagram) {
-      const svg = diagram === 'diagram' ? conversation.diagram() : conversation.compared(diagram);
+      const svg = diagram === 'diagram' ? controller.diagram() : controller.compared(diagram);
       return dataUrl('image/svg+xml', svg);
     },
     standalone: {
       runFile() {
-        const { name, text } = conversation.runFile();
+        const { name, text } = controller.runFile();
         return { name, url: dataUrl('application/jsonl', text) };
       },
-      link: () => linkOf(saved(conversation.session)),
+      link: () => linkOf(saved(controller.session)),
       openLink,
     },
   };

@@ -16,9 +16,9 @@ import {
   recordInWords,
   timerWords,
 } from '../reports/story/words.ts';
-import type { Stop } from './drive.ts';
-import type { Judgement } from './judgement.ts';
+import type { Stop } from './auto-step.ts';
 import { pointsOf } from './offers.ts';
+import type { PropertyStatus } from './property-status.ts';
 
 /** The heading above the offers of a kind. */
 export const headings: Readonly<Record<Kind, string>> = {
@@ -104,7 +104,7 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
 function writing(instance: Instance, before: State, { node }: DiskAnswer): string {
   const disk = before.nodes[instance.node(node).index]?.disk;
   const entry = disk?.log[(disk.writes[0]?.upTo ?? 0) - 1];
-  return entry === undefined ? 'what it wrote' : entryInWords(entry);
+  return entry === undefined ? 'what it wrote' : describeLogEntry(entry);
 }
 
 function timerName(
@@ -117,7 +117,7 @@ function timerName(
   return running?.state.timers.find(({ id }) => id === timer)?.delay ?? timer;
 }
 
-export function entryInWords(entry: State['nodes'][number]['disk']['log'][number]): string {
+export function describeLogEntry(entry: State['nodes'][number]['disk']['log'][number]): string {
   return entry.kind === 'record'
     ? recordInWords(entry.record)
     : `the log replaced by ${entry.records.length} records`;
@@ -151,7 +151,7 @@ function action(effect: Executed): string {
 }
 
 /** `p1: working → voting; sends VOTE (yes) to coordinator`: what a step does, in one line. */
-export function effectsInWords(effects: readonly Executed[]): string {
+export function describeEffects(effects: readonly Executed[]): string {
   const parts: string[] = [];
   const receivers = new Map<string, string[]>();
   for (const effect of effects) {
@@ -172,7 +172,7 @@ export function effectsInWords(effects: readonly Executed[]): string {
 }
 
 /** The marks that a step emitted: `p1: voted: yes`. */
-export function marksInWords(effects: readonly Executed[]): readonly string[] {
+export function describeMarks(effects: readonly Executed[]): readonly string[] {
   return effects.flatMap((effect) =>
     effect.type === 'mark' && effect.name !== 'invoked'
       ? [`${effect.process}: ${markInWords(effect.name, effect.data)}`]
@@ -181,7 +181,7 @@ export function marksInWords(effects: readonly Executed[]): readonly string[] {
 }
 
 /** The details that follow a property's status. */
-export function judgementNote(judgement: Judgement): string {
+export function statusNote(judgement: PropertyStatus): string {
   const { kind, status, at, isViolatedNow, exercised, goal, claimedUnder } = judgement;
   if (status === 'not claimed') {
     const timing = claimedUnder?.timing === undefined ? '' : `under ${claimedUnder.timing} timing`;
@@ -205,7 +205,7 @@ export function judgementNote(judgement: Judgement): string {
 }
 
 /** Why an automatic run ended. */
-export function stopWords(stop: Stop, steps: number): string {
+export function describeStop(stop: Stop, steps: number): string {
   const gone = steps === 1 ? 'One step' : `${steps} steps`;
   const begin = steps === 0 ? 'Nothing happened' : gone;
   switch (stop) {

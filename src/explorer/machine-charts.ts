@@ -24,7 +24,7 @@ export function chartKey(machine: AnyStateMachine): string {
 }
 
 /** The ids of the active leaf states; several for parallel states. */
-export function liveStates({ root }: AnyStateMachine, value: StateValue): readonly string[] {
+export function activeStates({ root }: AnyStateMachine, value: StateValue): readonly string[] {
   return innermost(root as AnyStateNode, value);
 }
 

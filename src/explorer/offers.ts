@@ -103,11 +103,11 @@ export function wholeStep(session: ExplorerSession, step: number): readonly Exec
 }
 
 /** Up to this number of nodes, all partitions are shown. */
-const nodesMax = 6;
+const maxNodesForAllCuts = 6;
 
 /** Whether only partitions that cut off a single node are offered. */
 export function hasFewCuts({ instance }: ExplorerSession): boolean {
-  return instance.nodes.length > nodesMax;
+  return instance.nodes.length > maxNodesForAllCuts;
 }
 
 function cutsOf(session: ExplorerSession, scope: FullScope, state: State): readonly Decision[] {

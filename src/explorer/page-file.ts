@@ -4,7 +4,7 @@ import { basename, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildFailure, build, type Plugin } from 'esbuild';
 import { type Instance, UserMistake } from '../model/index.ts';
-import { drawnCharts, otherForms } from './drawn-charts.ts';
+import { drawCharts, parameterVariants } from './drawn-charts.ts';
 import type { InPageOptions } from './in-page.ts';
 import { pageHtml } from './page.ts';
 import { browserEntry } from './page-script.ts';
@@ -37,7 +37,7 @@ export async function explorerPage(
   options: InPageOptions,
   instance: Instance,
 ): Promise<string> {
-  const charts = await drawnCharts(instance, ...otherForms(instance));
+  const charts = await drawCharts(instance, ...parameterVariants(instance));
   const script = inHtml(await bundled(system, { ...options, charts }));
   const policy = [
     "default-src 'none'",

@@ -31,7 +31,7 @@ label{font-size:.9rem}label select,label input:not([type=checkbox]){margin-left:
 #ending[data-kind=violated]{border-color:var(--cp-red)}
 #finding{border:1px solid var(--cp-line);border-left:4px solid var(--cp-blue);border-radius:8px;padding:.5rem .8rem;margin:.6rem 0}
 #found{font-weight:600;margin:0}#answers li{font-size:.9rem;padding:.15rem 0}.small{padding:.05rem .5rem;font-size:.82rem;margin-left:.5rem}
-#said:empty,#within:empty,#error:empty,#cuts:empty{display:none}
+#message:empty,#within:empty,#error:empty,#cuts:empty{display:none}
 #error{color:var(--cp-red);font-weight:600}
 #cuts{border-left:4px solid var(--cp-red);padding-left:.6rem}
 main{display:grid;grid-template-columns:minmax(0,1fr);gap:1.2rem 1.8rem;margin-top:.9rem}

@@ -1,11 +1,11 @@
 /** Runs the searches of a standalone page in a Web Worker, which loads the page's own script. */
 import { check, type Progress } from '../checker/index.ts';
 import { type AnySystem, isUserMistake, UserMistake } from '../model/index.ts';
-import type { Found, Searcher, SearchQuestion } from './search.ts';
+import type { Searcher, SearchOutcome, SearchQuery } from './search.ts';
 
-type Said =
+type WorkerMessage =
   | { readonly kind: 'progress'; readonly progress: Progress }
-  | { readonly kind: 'found'; readonly found: Found }
+  | { readonly kind: 'found'; readonly found: SearchOutcome }
   | { readonly kind: 'failed'; readonly sentence: string; readonly isMistake: boolean };
 
 /** The browser APIs used here. This folder is compiled without DOM types. */
@@ -13,14 +13,14 @@ interface Browser {
   readonly document?: { readonly currentScript?: { readonly textContent: string } | null };
   readonly Worker: new (url: string) => PageWorker;
   readonly URL: { createObjectURL(blob: Blob): string; revokeObjectURL(url: string): void };
-  postMessage(said: Said): void;
-  onmessage: ((event: { readonly data: SearchQuestion }) => void) | null;
+  postMessage(message: WorkerMessage): void;
+  onmessage: ((event: { readonly data: SearchQuery }) => void) | null;
 }
 
 interface PageWorker {
-  postMessage(question: SearchQuestion): void;
+  postMessage(question: SearchQuery): void;
   terminate(): void;
-  onmessage: ((event: { readonly data: Said }) => void) | null;
+  onmessage: ((event: { readonly data: WorkerMessage }) => void) | null;
   onerror: ((event: { readonly message?: string; preventDefault(): void }) => void) | null;
 }
 
@@ -31,7 +31,7 @@ export const isInWorker = (): boolean => browser.document === undefined;
 const everyMs = 200;
 
 /** In the worker: runs the checks that the page requests. */
-export function answerPage(system: AnySystem): void {
+export function handleSearches(system: AnySystem): void {
   browser.onmessage = ({ data: question }) => {
     let toldAt = 0;
     const pulse = (progress: Progress): boolean => {
@@ -63,14 +63,17 @@ export function pageSearcher(): Searcher {
     const worker = new browser.Worker(url);
     let at: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
     let stop = (): void => {};
-    const found = new Promise<Found>((resolve, reject) => {
+    const found = new Promise<SearchOutcome>((resolve, reject) => {
       stop = () => resolve({ at, because: 'stopped' });
-      worker.onmessage = ({ data: said }) => {
-        if (said.kind === 'progress') {
-          at = said.progress;
+      worker.onmessage = ({ data: message }) => {
+        if (message.kind === 'progress') {
+          at = message.progress;
           told(at);
-        } else if (said.kind === 'found') resolve(said.found);
-        else reject(said.isMistake ? new UserMistake(said.sentence) : new Error(said.sentence));
+        } else if (message.kind === 'found') resolve(message.found);
+        else
+          reject(
+            message.isMistake ? new UserMistake(message.sentence) : new Error(message.sentence),
+          );
       };
       worker.onerror = (event) => {
         event.preventDefault();

@@ -120,7 +120,7 @@ ${head}
 <div>${comparing}</div>
 </div>
 <p id="ending" role="status"></p>
-<p id="said" role="status"></p>
+<p id="message" role="status"></p>
 <p id="error" role="alert"></p>
 <div id="finding" hidden>
 <p id="found" role="status"></p>

@@ -2,7 +2,7 @@
 import { type RunFile, stateDigest, viewOf } from '../model/index.ts';
 import { sealRunFile } from '../model/relation/run-checksum.ts';
 import type { Replay } from '../simulator/index.ts';
-import { judgementsOf } from './judgement.ts';
+import { evaluateProperties } from './property-status.ts';
 import { type ExplorerSession, here, isOnLoadedPath } from './session.ts';
 
 /**
@@ -43,19 +43,19 @@ export function saved(session: ExplorerSession): RunFile {
 }
 
 function violatedNames(session: ExplorerSession): readonly string[] {
-  return judgementsOf(session)
+  return evaluateProperties(session)
     .filter(({ status }) => status === 'violated')
     .map(({ name }) => name);
 }
 
 /** The text of the run file: JSON Lines. */
-export function savedText(session: ExplorerSession): string {
+export function toRunFileText(session: ExplorerSession): string {
   const { header, decisions, footer } = saved(session);
   return [header, ...decisions, footer].map((line) => `${JSON.stringify(line)}\n`).join('');
 }
 
 /** The path as a replay, for stories and diagrams. */
-export function told(session: ExplorerSession): Replay {
+export function toReplay(session: ExplorerSession): Replay {
   const { instance, start, path, position } = session;
   const end = viewOf(instance, here(session).state);
   return {

@@ -9,26 +9,26 @@ import { sameEnvelope } from '../model/system/network.ts';
 import { type ExplorerSession, type Visit, visit } from './session.ts';
 
 /** Plain data, so that it can be sent to a thread. */
-export type SearchQuestion = Pick<
+export type SearchQuery = Pick<
   CheckOptions,
   'parameters' | 'operations' | 'workload' | 'timing' | 'scope' | 'after' | 'properties'
 >;
 
 /** The result, or the progress so far if the search ended without one. */
-export type Found =
+export type SearchOutcome =
   | { readonly result: CheckResult }
   | { readonly at: Progress; readonly because: 'stopped' | 'memory' };
 
 export interface Search {
-  readonly found: Promise<Found>;
+  readonly found: Promise<SearchOutcome>;
   stop(): void;
 }
 
 /** Starts a search, which reports its progress. */
-export type Searcher = (question: SearchQuestion, told: (progress: Progress) => void) => Search;
+export type Searcher = (question: SearchQuery, told: (progress: Progress) => void) => Search;
 
 /** The query for a violation of the property after the current path. Without a name, all properties are checked. */
-export function questionFrom(session: ExplorerSession, property?: string): SearchQuestion {
+export function queryFrom(session: ExplorerSession, property?: string): SearchQuery {
   const { instance, bounds, settings, loaded, startIndex } = session;
   const { operations, workload } = loaded?.file.header ?? {};
   const copies = copiesOf(session);
@@ -54,7 +54,9 @@ function decisionsOf({ path, position }: ExplorerSession): readonly Decision[] {
 function copiesOf(session: ExplorerSession): number | undefined {
   const { instance, copies, scope, path, position, startIndex } = session;
   const here = path[position]?.state as State;
-  const most = Math.max(...path.slice(0, position + 1).map(({ state }) => mostEqual(state)));
+  const most = Math.max(
+    ...path.slice(0, position + 1).map(({ state }) => maxCopiesInFlight(state)),
+  );
   if (copies !== undefined) {
     let { state } = initialState(instance, { start: startIndex });
     try {
@@ -68,7 +70,7 @@ function copiesOf(session: ExplorerSession): number | undefined {
   return most > scope.copies ? most : undefined;
 }
 
-function mostEqual({ flight }: State): number {
+function maxCopiesInFlight({ flight }: State): number {
   const counts = flight
     .flat()
     .flatMap((link) => link.map((one) => link.filter((other) => sameEnvelope(one, other)).length));
@@ -76,7 +78,7 @@ function mostEqual({ flight }: State): number {
 }
 
 /** The session at the same position, with the rest of the run as its future. */
-export function ahead(session: ExplorerSession, run: RunFile): ExplorerSession {
+export function withContinuation(session: ExplorerSession, run: RunFile): ExplorerSession {
   const { path, position, instance, copies } = session;
   const rest = run.decisions.slice(position);
   const walked = path.slice(0, position + 1);

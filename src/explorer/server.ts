@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { UserMistake } from '../model/index.ts';
-import { Conversation, Refusal } from './conversation.ts';
+import { RequestError, SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 import { pageHtml } from './page.ts';
 import { pageStyle } from './page-style.ts';
@@ -23,15 +23,15 @@ export async function serve(
   port = 0,
   searcher?: Searcher,
 ): Promise<ExplorerServer> {
-  const conversation = new Conversation(session, searcher);
-  const answer = answering(conversation);
+  const controller = new SessionController(session, searcher);
+  const answer = requestHandler(controller);
   const server = createServer((request, response) => {
     answer(request, (server.address() as AddressInfo).port).then(
       ({ status, type, body, name }) => {
         response.writeHead(status, headersOf(type, name));
         response.end(request.method === 'HEAD' ? undefined : body);
       },
-      (error: unknown) => failed(response, error),
+      (error: unknown) => sendError(response, error),
     );
   });
   await new Promise<void>((resolve, reject) => {
@@ -50,14 +50,14 @@ export async function serve(
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     close: () =>
       new Promise((resolve) => {
-        conversation.end();
+        controller.end();
         server.close(() => resolve());
         server.closeAllConnections();
       }),
   };
 }
 
-interface Answer {
+interface Reply {
   readonly status: number;
   readonly type: string;
   readonly body: string;
@@ -65,58 +65,58 @@ interface Answer {
   readonly name?: string;
 }
 
-function answering(conversation: Conversation) {
+function requestHandler(controller: SessionController) {
   let script: Promise<string> | undefined;
   let charts: Promise<DrawnCharts> | undefined;
-  const read = async (path: string): Promise<Answer> => {
+  const read = async (path: string): Promise<Reply> => {
     switch (path) {
       case '/':
-        return { status: 200, type: 'text/html', body: pageHtml(conversation.state().system) };
+        return { status: 200, type: 'text/html', body: pageHtml(controller.state().system) };
       case '/explorer.js':
         script ??= import('./page-script.ts').then(({ servedScript }) => servedScript());
         return { status: 200, type: 'text/javascript', body: await script };
       case '/explorer.css':
         return { status: 200, type: 'text/css', body: pageStyle };
       case '/state':
-        return json(200, conversation.state());
+        return json(200, controller.state());
       case '/finding':
-        return json(200, conversation.finding());
+        return json(200, controller.finding());
       case '/moments':
-        return json(200, conversation.moments());
+        return json(200, controller.moments());
       case '/charts':
-        charts ??= import('./drawn-charts.ts').then(({ drawnCharts }) =>
-          drawnCharts(conversation.session.instance),
+        charts ??= import('./drawn-charts.ts').then(({ drawCharts }) =>
+          drawCharts(controller.session.instance),
         );
         return json(200, await charts);
       case '/diagram.svg':
-        return { status: 200, type: 'image/svg+xml', body: conversation.diagram() };
+        return { status: 200, type: 'image/svg+xml', body: controller.diagram() };
       case '/here.svg':
       case '/there.svg': {
-        const body = conversation.compared(path === '/here.svg' ? 'here' : 'there');
+        const body = controller.compared(path === '/here.svg' ? 'here' : 'there');
         return { status: 200, type: 'image/svg+xml', body };
       }
       case '/run.jsonl': {
-        const { name, text } = conversation.runFile();
+        const { name, text } = controller.runFile();
         return { status: 200, type: 'application/jsonl', body: text, name };
       }
       case '/favicon.ico':
         return { status: 204, type: 'image/x-icon', body: '' };
       default:
-        throw new Refusal(404, `there is no ${path} here`);
+        throw new RequestError(404, `there is no ${path} here`);
     }
   };
 
-  const write = async (path: string, request: IncomingMessage): Promise<Answer> =>
+  const write = async (path: string, request: IncomingMessage): Promise<Reply> =>
     json(
       200,
-      conversation.act(
+      controller.act(
         path.slice(1),
-        await bodyOf(request, path === '/compare' ? runBytesMax : bodyBytesMax),
+        await bodyOf(request, path === '/compare' ? maxRunBytes : maxBodyBytes),
       ),
     );
 
-  return async (request: IncomingMessage, port: number): Promise<Answer> => {
-    refuseForeign(request, port);
+  return async (request: IncomingMessage, port: number): Promise<Reply> => {
+    rejectCrossSite(request, port);
     const path = (request.url ?? '/').split('?')[0] ?? '/';
     switch (request.method) {
       case 'GET':
@@ -125,24 +125,24 @@ function answering(conversation: Conversation) {
       case 'POST':
         return await write(path, request);
       default:
-        throw new Refusal(405, `${request.method} is not understood here; use GET or POST`);
+        throw new RequestError(405, `${request.method} is not understood here; use GET or POST`);
     }
   };
 }
 
 /** Guards against DNS rebinding and cross-site request forgery. */
-function refuseForeign({ headers }: IncomingMessage, port: number): void {
+function rejectCrossSite({ headers }: IncomingMessage, port: number): void {
   const own = [`127.0.0.1:${port}`, `localhost:${port}`];
   if (headers.host === undefined || !own.includes(headers.host))
-    throw new Refusal(403, `this page is at 127.0.0.1:${port} only`);
+    throw new RequestError(403, `this page is at 127.0.0.1:${port} only`);
   const { origin } = headers;
   if (origin !== undefined && !own.some((host) => origin === `http://${host}`))
-    throw new Refusal(403, 'requests of other pages are refused');
+    throw new RequestError(403, 'requests of other pages are refused');
 }
 
-const bodyBytesMax = 16_384;
+const maxBodyBytes = 16_384;
 /** Enough for a run file with tens of thousands of decisions. */
-const runBytesMax = 5_000_000;
+const maxRunBytes = 5_000_000;
 
 async function bodyOf(
   request: IncomingMessage,
@@ -150,26 +150,26 @@ async function bodyOf(
 ): Promise<Readonly<Record<string, unknown>>> {
   const type = request.headers['content-type'] ?? '';
   if (type.split(';')[0]?.trim() !== 'application/json')
-    throw new Refusal(415, 'an action takes a body of type application/json');
+    throw new RequestError(415, 'an action takes a body of type application/json');
   const chunks: Buffer[] = [];
   let size = 0;
   for await (const chunk of request) {
     size += (chunk as Buffer).length;
-    if (size > most) throw new Refusal(413, `the body is longer than ${most} bytes`);
+    if (size > most) throw new RequestError(413, `the body is longer than ${most} bytes`);
     chunks.push(chunk as Buffer);
   }
   let body: unknown;
   try {
     body = JSON.parse(Buffer.concat(chunks).toString('utf8'));
   } catch {
-    throw new Refusal(400, 'the body is no JSON');
+    throw new RequestError(400, 'the body is no JSON');
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body))
-    throw new Refusal(400, 'the body must be an object, such as {"version":0,"offer":0}');
+    throw new RequestError(400, 'the body must be an object, such as {"version":0,"offer":0}');
   return body as Readonly<Record<string, unknown>>;
 }
 
-function json(status: number, body: unknown): Answer {
+function json(status: number, body: unknown): Reply {
   return { status, type: 'application/json', body: JSON.stringify(body) };
 }
 
@@ -197,8 +197,8 @@ function headersOf(type: string, name?: string): Record<string, string> {
   };
 }
 
-function failed(response: ServerResponse, error: unknown): void {
-  const isRefusal = error instanceof Refusal;
+function sendError(response: ServerResponse, error: unknown): void {
+  const isRefusal = error instanceof RequestError;
   const status = isRefusal ? error.status : 500;
   const words = error instanceof Error ? error.message : String(error);
   const { body, type } = json(status, { error: words });

@@ -92,7 +92,7 @@ export interface SessionOptions {
  *     applied(openSession(twoPhaseCommit), { type: 'crash', node: 'p1' })
  */
 export function openSession(system: AnySystem, options: SessionOptions = {}): ExplorerSession {
-  return begun(system, options, options.parameters ?? {}, undefined);
+  return createSession(system, options, options.parameters ?? {}, undefined);
 }
 
 /**
@@ -108,14 +108,14 @@ export function openFile(
   const { replay, corrected } = openRun(system, file, { named, module });
   // A system that rejects the recorded parameters starts with its defaults, beside the recorded run.
   const header = replay === undefined ? undefined : file.header;
-  const session = begun(system, options, header?.parameters ?? {}, header);
+  const session = createSession(system, options, header?.parameters ?? {}, header);
   const path = [...session.path];
   for (const { atUs, decision } of replay?.trace ?? [])
     path.push(visit(session, path.at(-1) as Visit, decision, atUs));
   return { ...session, path, loaded: { file, path, corrected } };
 }
 
-function begun(
+function createSession(
   system: AnySystem,
   options: SessionOptions,
   parameters: Readonly<Record<string, unknown>>,
@@ -181,7 +181,7 @@ export function here({ path, position }: ExplorerSession): Visit {
 /**
  * The session after the decision. Undone steps are kept if the decision repeats them, and dropped otherwise.
  */
-export function applied(session: ExplorerSession, decision: Decision): ExplorerSession {
+export function applyDecision(session: ExplorerSession, decision: Decision): ExplorerSession {
   const { path, position, loaded } = session;
   const wanted = canonical(decision);
   for (const known of [path, isOnLoadedPath(session) ? (loaded?.path ?? []) : []]) {
@@ -204,7 +204,7 @@ export function redone(session: ExplorerSession): ExplorerSession {
 }
 
 /** Jumps to the state after that number of decisions. */
-export function jumped(session: ExplorerSession, position: number): ExplorerSession {
+export function jumpTo(session: ExplorerSession, position: number): ExplorerSession {
   const last = session.path.length - 1;
   if (!Number.isInteger(position) || position < 0 || position > last)
     throw new UserMistake(
@@ -214,16 +214,16 @@ export function jumped(session: ExplorerSession, position: number): ExplorerSess
 }
 
 /** Returns to the path of the file, at the position where the session left it. */
-export function returned(session: ExplorerSession): ExplorerSession {
+export function returnToFile(session: ExplorerSession): ExplorerSession {
   const { loaded, path, position } = session;
   if (loaded === undefined)
     throw new UserMistake('this session did not begin with a run file, so there is no path of one');
-  const left = leftAt(path, loaded.path);
+  const left = commonPrefixLength(path, loaded.path);
   return { ...session, path: loaded.path, position: Math.min(position, left) };
 }
 
 /** How many decisions of the path agree with the loaded file. */
-export function leftAt(path: readonly Visit[], loaded: readonly Visit[]): number {
+export function commonPrefixLength(path: readonly Visit[], loaded: readonly Visit[]): number {
   const first = path.findIndex((one, index) => one !== loaded[index]);
   // Visits are compared by identity, because the first states of both paths are the same value.
   return (first < 0 ? path.length : first) - 1;

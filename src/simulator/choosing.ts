@@ -9,7 +9,7 @@ import type { Choice } from '../model/machine/process.ts';
 import type { Streams } from './random.ts';
 
 /** A drawn choice that has not fired yet. */
-export interface AwaitedChoice {
+export interface ScheduledChoice {
   readonly process: Address;
   readonly event: EventObject;
   /** The alternatives of the draw that are still enabled, including this one. */
@@ -17,15 +17,15 @@ export interface AwaitedChoice {
 }
 
 /** The scheduled choices of one node. A crash clears them. */
-export class AwaitedChoices {
-  readonly #awaited = new Map<Address, AwaitedChoice[]>();
+export class ScheduledChoices {
+  readonly #awaited = new Map<Address, ScheduledChoice[]>();
 
-  has(choice: AwaitedChoice): boolean {
+  has(choice: ScheduledChoice): boolean {
     return this.#awaited.get(choice.process)?.includes(choice) === true;
   }
 
   /** Removes a choice that has fired or was cancelled. */
-  remove(choice: AwaitedChoice): void {
+  remove(choice: ScheduledChoice): void {
     const others = this.#awaited.get(choice.process)?.filter((other) => other !== choice) ?? [];
     this.#awaited.set(choice.process, others);
   }
@@ -42,7 +42,7 @@ export class AwaitedChoices {
     process: Address,
     open: readonly Choice[],
     streams: Streams,
-  ): { readonly choice: AwaitedChoice; readonly after: Choice['after'] } | undefined {
+  ): { readonly choice: ScheduledChoice; readonly after: Choice['after'] } | undefined {
     const isOpen = (event: EventObject): boolean => open.some((choice) => choice.event === event);
     const awaited = (this.#awaited.get(process) ?? []).filter(({ event }) => isOpen(event));
     for (const one of awaited) if (!one.among.every(isOpen)) one.among = one.among.filter(isOpen);

@@ -33,7 +33,7 @@ export function lostGoals(instance: Instance, state: State): readonly Property[]
 }
 
 /** The temporal properties that a run violates if it terminates before their goal. */
-export function goalsToCome(instance: Instance): readonly TemporalProperty[] {
+export function livenessProperties(instance: Instance): readonly TemporalProperty[] {
   return (instance.properties as readonly Property[]).filter(
     (one): one is TemporalProperty => isTemporal(one) && one.claimedUnder === undefined,
   );

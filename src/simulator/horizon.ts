@@ -68,7 +68,7 @@ function lastPlanned({ faults, operations = [], workload = [] }: RunSettings): P
   const healings = faults.filter(({ fault }) => fault === 'heal').map(({ atMs = 0 }) => atMs);
   const healedMs = Math.min(Number.POSITIVE_INFINITY, ...healings);
   const all: Planned[] = [
-    ...faults.flatMap(beginningOf).filter(({ atMs }) => atMs <= healedMs),
+    ...faults.flatMap(lastStartOf).filter(({ atMs }) => atMs <= healedMs),
     ...operationsIn(operations),
     ...workload.map(({ fromMs = 0 }, index) => ({
       what: `the beginning of loop ${index + 1} at ${fromMs} ms`,
@@ -82,7 +82,7 @@ function lastPlanned({ faults, operations = [], workload = [] }: RunSettings): P
 }
 
 /** The last beginning of a fault; crashes at points have no time. */
-function beginningOf(fault: Fault): readonly Planned[] {
+function lastStartOf(fault: Fault): readonly Planned[] {
   if (fault.fault === 'crash' && fault.point !== undefined) return [];
   const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
   const atMs = (fault.atMs ?? 0) + everyMs * (times - 1);

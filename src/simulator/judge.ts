@@ -12,7 +12,7 @@ import {
   type Verdict,
 } from '../model/system/property.ts';
 import { faultNames, type State } from '../model/system/state.ts';
-import { goalsToCome, isOpenAfter } from './dead-ends.ts';
+import { isOpenAfter, livenessProperties } from './dead-ends.ts';
 
 export interface Judge {
   /** Evaluates the next state. Returns false once an invariant or a transition property is violated. */
@@ -40,7 +40,7 @@ export function judgeOf(instance: Instance): Judge {
   const reached = new Set<Property>();
   // Most steps emit no mark, and many predicates read only marks, so their result is cached.
   const answeredFor = new Map<Property, unknown>();
-  const toCome = goalsToCome(instance);
+  const toCome = livenessProperties(instance);
   const open = new Map<Property, boolean>();
   let isDisturbed = false;
   let before: StateView | undefined;

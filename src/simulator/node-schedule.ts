@@ -1,7 +1,7 @@
 /** The simulator's state for one node: timers, the current write, deferred events and planned crashes. */
 import type { Address } from '../model/machine/effects.ts';
 import type { CrashFault } from '../model/situation/faults.ts';
-import { AwaitedChoices } from './choosing.ts';
+import { ScheduledChoices } from './choosing.ts';
 import type { NodeClock } from './clock.ts';
 import type { WatchedCrash } from './faults/crash-points.ts';
 import type { Pending, PendingTimer } from './pending.ts';
@@ -18,7 +18,7 @@ export interface NodeSchedule extends NodeFacts {
   writing: Pending | undefined;
   /** The event that a slow node is processing. */
   handling: Pending | undefined;
-  readonly choices: AwaitedChoices;
+  readonly choices: ScheduledChoices;
   readonly operating: Set<number>;
   /** Crashes at a point that the node has not reached. */
   crashes: readonly WatchedCrash[];
@@ -44,7 +44,7 @@ export function newSchedule(facts: NodeFacts): NodeSchedule {
     waiting: [],
     writing: undefined,
     handling: undefined,
-    choices: new AwaitedChoices(),
+    choices: new ScheduledChoices(),
     operating: new Set(),
     crashes: [],
     tail: undefined,

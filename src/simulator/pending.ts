@@ -3,10 +3,10 @@ import type { Address } from '../model/machine/effects.ts';
 import type { Timer } from '../model/machine/timers.ts';
 import type { RoutedEnvelope } from '../model/node/node.ts';
 import type { Fault } from '../model/situation/faults.ts';
-import type { AwaitedChoice } from './choosing.ts';
+import type { ScheduledChoice } from './choosing.ts';
 import type { Timed } from './event-queue.ts';
 import type { Occurrence } from './faults/active-faults.ts';
-import type { Cause } from './workload/asks.ts';
+import type { Cause } from './workload/client-state.ts';
 
 /** An armed timer. Its times are on its node's clock, in microseconds. */
 export interface PendingTimer extends Timed {
@@ -26,7 +26,7 @@ export interface PendingFault extends Timed {
 }
 
 /** An event of the workload generator. It belongs to no node. */
-export interface PendingAsk extends Timed {
+export interface PendingWorkload extends Timed {
   readonly kind: 'ask';
   readonly cause: Cause;
 }
@@ -35,12 +35,12 @@ export interface PendingAsk extends Timed {
 export type Pending =
   | PendingTimer
   | PendingFault
-  | PendingAsk
+  | PendingWorkload
   | (Timed &
       (
         | { readonly kind: 'arrival'; readonly envelope: RoutedEnvelope }
         | { readonly kind: 'durable'; readonly node: number; readonly life: number }
-        | { readonly kind: 'choice'; readonly node: number; readonly choice: AwaitedChoice }
+        | { readonly kind: 'choice'; readonly node: number; readonly choice: ScheduledChoice }
         | {
             readonly kind: 'operation';
             readonly node: number;
@@ -50,6 +50,6 @@ export type Pending =
       ));
 
 /** The node that handles the event. The event is deferred while that node is down, paused or busy. */
-export function nodeOf(pending: Exclude<Pending, PendingFault | PendingAsk>): number {
+export function nodeOf(pending: Exclude<Pending, PendingFault | PendingWorkload>): number {
   return pending.kind === 'arrival' ? pending.envelope.target : pending.node;
 }

@@ -20,12 +20,12 @@ import { nodeStep } from '../model/relation/node-step.ts';
 import { historyOf } from '../model/relation/state-key.ts';
 
 /** A cached node state with its outgoing steps, by decision. */
-interface Place {
+interface CachedState {
   readonly node: NodeState;
-  readonly steps: Map<string, Taken>;
+  readonly steps: Map<string, CachedStep>;
 }
 
-interface Taken {
+interface CachedStep {
   readonly run: NodeRun;
   times: number;
 }
@@ -35,35 +35,35 @@ interface Taken {
  * initial credit: in a long run with a growing log, every state is new.
  */
 const firstCredit = 500;
-const mostCredit = 2000;
+const maxCredit = 2000;
 /** The size of a state that costs as much to intern as one step costs to compute. */
 const sizeOfStep = 100;
 /** The cache is cleared when it has interned this many objects. */
-const mostNumbers = 300_000;
+const maxInterned = 300_000;
 
 const recent: RememberedSteps[] = [];
-const mostRecent = 4;
+const maxRecent = 4;
 
 export class RememberedSteps {
   #numbers = new DataNumbers();
-  #places = new WeakMap<NodeState, Place>();
-  #byText = new Map<string, Place>();
+  #places = new WeakMap<NodeState, CachedState>();
+  #byText = new Map<string, CachedState>();
   #credit = firstCredit;
 
   /** {@link nodeStep}, with caching. */
   readonly step: typeof nodeStep = (instance, index, before, decision) => {
-    if (this.#numbers.size > mostNumbers) this.forget();
+    if (this.#numbers.size > maxInterned) this.forget();
     const place = this.#placeOf(index, before);
     const name = place === undefined ? undefined : this.#nameOf(decision);
     if (place === undefined || name === undefined)
       return nodeStep(instance, index, before, decision);
     const known = place.steps.get(name);
     if (known !== undefined) {
-      if (this.#credit < mostCredit) this.#credit++;
+      if (this.#credit < maxCredit) this.#credit++;
       const times = ++known.times;
       // Recomputes some cached steps to detect impure machines, as repeated-step.ts does.
       if ((times & (times - 1)) === 0)
-        refuseOther(decision, known.run, nodeStep(instance, index, before, decision));
+        assertSameStep(decision, known.run, nodeStep(instance, index, before, decision));
       return known.run;
     }
     const run = nodeStep(instance, index, before, decision);
@@ -79,7 +79,7 @@ export class RememberedSteps {
     const place = recent.indexOf(this);
     if (place >= 0) recent.splice(place, 1);
     recent.unshift(this);
-    if (recent.length > mostRecent) recent.pop()?.forget();
+    if (recent.length > maxRecent) recent.pop()?.forget();
     return this;
   }
 
@@ -89,7 +89,7 @@ export class RememberedSteps {
     this.#byText = new Map();
   }
 
-  #placeOf(index: number, node: NodeState): Place | undefined {
+  #placeOf(index: number, node: NodeState): CachedState | undefined {
     const known = this.#places.get(node);
     if (known !== undefined || this.#credit <= 0) return known;
     const text = this.#textOf(index, node);
@@ -155,7 +155,7 @@ export class RememberedSteps {
 
 const comparedIn = ({ state }: Running) => comparedObjects(state);
 
-function refuseOther(decision: ActingDecision, known: NodeRun, again: NodeRun): void {
+function assertSameStep(decision: ActingDecision, known: NodeRun, again: NodeRun): void {
   const contexts = ({ node }: NodeRun) => node.running.map(({ state }) => state.snapshot.context);
   const differs =
     difference('context', textOf(contexts(known)), textOf(contexts(again))) ??

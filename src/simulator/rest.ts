@@ -8,7 +8,7 @@ import { envelopeKey, nodeKey } from '../model/relation/state-key.ts';
 import { isHistoryMark } from '../model/system/client-history.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { nodeAt, type State } from '../model/system/state.ts';
-import { strikeIn, type WatchedCrash } from './faults/crash-points.ts';
+import { findCrashPoint, type WatchedCrash } from './faults/crash-points.ts';
 
 /**
  * True if no node can change again: every timer, every message in flight, and every message that these cause leaves
@@ -31,8 +31,8 @@ export function isAtRest(
     const before = nodeAt(state, index);
     const { node, effects } = nodeStep(instance, index, before, decision);
     if (nodeKey(node) !== nodeKey(before)) return false;
-    if (!effects.every((effect) => leavesNothing(instance, state, effect))) return false;
-    if (crashes(index).some((crash) => comesNearer(crash, decision, effects))) return false;
+    if (!effects.every((effect) => hasNoOutsideEffect(instance, state, effect))) return false;
+    if (crashes(index).some((crash) => advancesCrashPoint(crash, decision, effects))) return false;
     for (const effect of effects) if (effect.type === 'send') add(effect.envelope);
     return true;
   };
@@ -52,7 +52,11 @@ export function isAtRest(
 }
 
 /** Whether the effect changes nothing outside its node, apart from the messages in flight. */
-function leavesNothing({ observer }: Instance, { observed, history }: State, effect: Executed) {
+function hasNoOutsideEffect(
+  { observer }: Instance,
+  { observed, history }: State,
+  effect: Executed,
+) {
   if (effect.type !== 'mark')
     return ['step', 'arm', 'cancel', 'send', 'local'].includes(effect.type);
   if (history !== undefined && isHistoryMark(effect.name)) return false;
@@ -60,13 +64,13 @@ function leavesNothing({ observer }: Instance, { observed, history }: State, eff
 }
 
 /** Whether the step counts towards the planned crash, which then happens at one of its repetitions. */
-function comesNearer(
+function advancesCrashPoint(
   { watch }: WatchedCrash,
   decision: ActingDecision,
   effects: readonly Executed[],
 ): boolean {
   const received = decision.type === 'deliver' ? decision.message.type : undefined;
   const step = { received, isDecision: true, effects, points: effects.length, underWay: 0 };
-  const { strike, next } = strikeIn(watch, step);
+  const { strike, next } = findCrashPoint(watch, step);
   return strike !== undefined || next.remaining !== watch.remaining;
 }

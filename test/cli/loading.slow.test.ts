@@ -1,6 +1,6 @@
 /** A command loads what it needs: modules take longer to load than a small check takes to answer. */
 import { expect, test } from 'vitest';
-import { loadAlone } from '../../src/cli/arguments/built-in-system.ts';
+import { loadSingleSystem } from '../../src/cli/arguments/built-in-system.ts';
 import { builtInSystems } from '../../src/patterns/index.ts';
 import { sourceOf } from '../structure/sources.ts';
 
@@ -25,5 +25,5 @@ test('no charts and no built-in systems are loaded before they are needed', () =
 });
 
 test('each built-in system is found without the others', async () => {
-  for (const system of builtInSystems()) expect(await loadAlone(system.name)).toBe(system);
+  for (const system of builtInSystems()) expect(await loadSingleSystem(system.name)).toBe(system);
 });

@@ -5,8 +5,8 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { parseRunFile, runFileText } from '../../src/cli/files/run-file.ts';
 import { openFile } from '../../src/explorer/index.ts';
 import { saved } from '../../src/explorer/save.ts';
-import { jumped } from '../../src/explorer/session.ts';
-import { present } from '../../src/explorer/shown.ts';
+import { jumpTo } from '../../src/explorer/session.ts';
+import { present } from '../../src/explorer/view-model.ts';
 import { type AnySystem, type RunFile, run, runFileOf } from '../../src/index.ts';
 import { failsChecksum, sealRunFile } from '../../src/model/relation/run-checksum.ts';
 import { release } from '../../src/model/release.ts';
@@ -74,7 +74,7 @@ describe('a counterexample to Raft that a correction has made impossible', () =>
   });
 
   test('opens in the explorer, and is saved whole', () => {
-    const session = jumped(openFile(systemNamed('kv-raft'), file), 8);
+    const session = jumpTo(openFile(systemNamed('kv-raft'), file), 8);
     const { last, recorded } = present(session).shown;
     expect([last, recorded?.divergesAt, recorded?.decisions.length]).toEqual([8, 9, 10]);
     expect(saved(session)).toEqual(file);

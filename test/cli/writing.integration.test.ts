@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterAll, describe, expect, test } from 'vitest';
 import { guardProcess } from '../../src/cli/exit.ts';
-import { keepRunFile } from '../../src/cli/files/kept-files.ts';
+import { writeNewRunFile } from '../../src/cli/files/numbered-files.ts';
 import { reportFolder } from '../../src/cli/files/report-folder.ts';
 import { writeText } from '../../src/cli/files/writing.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
@@ -134,7 +134,7 @@ test.each([
 describe('a run file that is kept', () => {
   const file = (seed: number) =>
     runFileOf(run(twoPhaseCommit, { seed, trace: true, horizonMs: 1 }), 'hash');
-  const keep = (name: string, seed: number) => keepRunFile('kept', name, file(seed), place);
+  const keep = (name: string, seed: number) => writeNewRunFile('kept', name, file(seed), place);
 
   test('never replaces another one, and is not kept twice', async () => {
     expect(await keep('a b', 1)).toBe(join('kept', 'a-b-1.jsonl'));

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { runFileText } from '../../src/cli/files/run-file.ts';
 import { comparedWith, comparisonOf, nodesAfter } from '../../src/explorer/comparison.ts';
-import { Conversation } from '../../src/explorer/conversation.ts';
+import { SessionController } from '../../src/explorer/controller.ts';
 import { openFile } from '../../src/explorer/index.ts';
 import { type RunFile, run, runFileOf } from '../../src/index.ts';
 import { paxos, twoPhaseCommit } from '../../src/protocols/index.ts';
@@ -49,8 +49,8 @@ describe('two runs of two-phase commit', () => {
 
   test('are drawn alike up to the first difference, which stands at one height', () => {
     const [session] = beside(calm, crash);
-    const conversation = new Conversation(session);
-    const drawn = [conversation.compared('here'), conversation.compared('there')];
+    const controller = new SessionController(session);
+    const drawn = [controller.compared('here'), controller.compared('there')];
     const lines = drawn.map((svg) => {
       expectWellFormed(svg);
       return /<line x1="[\d.]+" x2="[\d.]+" y1="([\d.]+)"[^>]*class="difference"/.exec(svg)?.[1];
@@ -73,16 +73,16 @@ test('a run of another system is refused', () => {
 });
 
 test('a page takes the text of a run file, and refuses others', () => {
-  const conversation = new Conversation(openFile(twoPhaseCommit, calm));
+  const controller = new SessionController(openFile(twoPhaseCommit, calm));
   const compare = (text: string) =>
-    conversation.act('compare', {
-      ...{ version: conversation.finding().version, run: text, name: '<b>x</b>.jsonl' },
+    controller.act('compare', {
+      ...{ version: controller.finding().version, run: text, name: '<b>x</b>.jsonl' },
     });
   expect(() => compare('{}')).toThrow('<b>x</b>.jsonl is no run file');
   expect(() => compare(`${runFileText(crash)}x`)).toThrow('is no run file');
   const { comparison } = compare(runFileText(crash));
   expect(comparison?.name).toBe('<b>x</b>.jsonl');
-  expect(conversation.compared('there')).toContain('&lt;b&gt;x');
+  expect(controller.compared('there')).toContain('&lt;b&gt;x');
 });
 
 test('replay --against says it in the terminal, and as JSON', async () => {

@@ -1,8 +1,8 @@
 /** The live states of a process, as the statechart of its machine names them. */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
-import { drawnCharts, otherForms } from '../../src/explorer/drawn-charts.ts';
-import { chartKey, liveStates } from '../../src/explorer/machine-charts.ts';
+import { drawCharts, parameterVariants } from '../../src/explorer/drawn-charts.ts';
+import { activeStates, chartKey } from '../../src/explorer/machine-charts.ts';
 import { initialState, instantiate } from '../../src/index.ts';
 import { definitionOf } from '../../src/model/node/node.ts';
 import { builtInSystem, builtInSystems } from '../../src/patterns/index.ts';
@@ -35,13 +35,13 @@ const idsOf = ({ id, children = [] }: ChartState): readonly string[] => [
 describe('live states', () => {
   test('are the innermost ones, also where states are parallel or have ids of their own', () => {
     const value = { all: { stock: 'reserved', card: 'asked', note: {} } };
-    expect(liveStates(order(1), value)).toEqual([
+    expect(activeStates(order(1), value)).toEqual([
       'order.all.stock.reserved',
       'order.all.card.asked',
       'order.all.note',
     ]);
-    expect(liveStates(order(1), 'late')).toEqual(['order.late']);
-    expect(liveStates(createMachine({ id: 'bank' }), {})).toEqual(['bank']);
+    expect(activeStates(order(1), 'late')).toEqual(['order.late']);
+    expect(activeStates(createMachine({ id: 'bank' }), {})).toEqual(['bank']);
   });
 
   test('are states of the chart, in every built-in system', () => {
@@ -54,7 +54,9 @@ describe('live states', () => {
         for (const { address, state: own } of state.nodes[definition.index]?.running ?? []) {
           const { machine } = definitionOf(definition, address).stepper;
           const ids = machineChart('', [machine]).states.flatMap(idsOf);
-          expect(ids).toEqual(expect.arrayContaining([...liveStates(machine, own.snapshot.value)]));
+          expect(ids).toEqual(
+            expect.arrayContaining([...activeStates(machine, own.snapshot.value)]),
+          );
           processes++;
         }
     }
@@ -70,7 +72,7 @@ describe('a chart', () => {
 
   test('is drawn once for each machine, with the states that a page marks', async () => {
     const instance = instantiate(twoPhaseCommit, { participants: 3 });
-    const charts = await drawnCharts(instance);
+    const charts = await drawCharts(instance);
     expect(Object.keys(charts)).toHaveLength(2);
     const participant = instance.nodes[1]?.processes[0]?.stepper.machine;
     expect(participant && charts[chartKey(participant)]).toContain(
@@ -85,12 +87,12 @@ describe('a chart', () => {
     const system = builtInSystem(name);
     if (system.kind !== 'system') throw new Error(`${name} has no machines`);
     const page = instantiate(system);
-    const charts = await drawnCharts(page, ...otherForms(page));
+    const charts = await drawCharts(page, ...parameterVariants(page));
     const { nodes } = instantiate(system, parameters);
     const keys = nodes.flatMap(({ processes }) =>
       processes.map(({ stepper }) => chartKey(stepper.machine)),
     );
-    expect(Object.keys(await drawnCharts(page))).not.toEqual(expect.arrayContaining(keys));
+    expect(Object.keys(await drawCharts(page))).not.toEqual(expect.arrayContaining(keys));
     expect(Object.keys(charts)).toEqual(expect.arrayContaining(keys));
   });
 });

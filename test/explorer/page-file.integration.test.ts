@@ -158,7 +158,7 @@ describe.skipIf(!isThere)('in a browser', () => {
       await page.locator('.chart-of').first().click();
       await page.locator('#chart .live').first().waitFor();
       await page.locator('#link').click();
-      await page.locator('#said', { hasText: 'this run' }).waitFor();
+      await page.locator('#message', { hasText: 'this run' }).waitFor();
       const again = await opened(page.url(), wrong);
       const position = await page.locator('#position').textContent();
       await again.locator('#position', { hasText: position ?? '' }).waitFor();

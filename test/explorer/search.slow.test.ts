@@ -1,7 +1,7 @@
 /** A search from the state that the page shows: what it asks, what it says, and where its violation goes. */
 import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
-import { Conversation } from '../../src/explorer/conversation.ts';
+import { SessionController } from '../../src/explorer/controller.ts';
 import { openFile, openSession } from '../../src/explorer/index.ts';
 import type { Searcher } from '../../src/explorer/search.ts';
 import {
@@ -31,22 +31,22 @@ function pageOn(system: AnySystem, session: Parameters<typeof openFile>[1] | obj
     'header' in session
       ? openFile(system, session as RunFile, given)
       : openSession(system, { ...session, ...given });
-  const conversation = new Conversation(opened, here(system));
+  const controller = new SessionController(opened, here(system));
   const act = (name: string, body = {}) =>
-    conversation.act(name, { version: conversation.finding().version, ...body });
+    controller.act(name, { version: controller.finding().version, ...body });
   const take = (label: string) => {
-    const offers = conversation.state().offers.flatMap((group) => group.offers);
+    const offers = controller.state().offers.flatMap((group) => group.offers);
     const offer = offers.find((one) => one.label === label);
     if (offer === undefined) throw new Error(`not offered: ${label}`);
     act('apply', { offer: offer.index });
   };
   const find = async (property?: string) => {
     act('find', property === undefined ? {} : { property });
-    while (conversation.finding().finding?.status === 'running')
+    while (controller.finding().finding?.status === 'running')
       await new Promise((resolve) => setImmediate(resolve));
-    return conversation.finding().finding;
+    return controller.finding().finding;
   };
-  return { conversation, act, take, find };
+  return { controller, act, take, find };
 }
 
 const voted = [
@@ -86,7 +86,7 @@ describe('a violation of three-phase commit', () => {
     for (const step of voted) page.take(step);
     const found = await page.find('AC1 agreement');
     const [, steps] = /can be violated: (\d+) more steps lead there/.exec(found?.words ?? '') ?? [];
-    const state = page.conversation.state();
+    const state = page.controller.state();
     expect([state.position, state.last]).toEqual([7, 7 + Number(steps)]);
     const end = page.act('jump', { step: state.last });
     const broken = end.properties.filter(({ isViolatedNow }) => isViolatedNow);
@@ -99,10 +99,10 @@ describe('a violation of three-phase commit', () => {
     const searching = page.find('AC1 agreement');
     page.act('undo');
     const found = await searching;
-    expect(page.conversation.state()).toMatchObject({ position: 2, last: 3 });
+    expect(page.controller.state()).toMatchObject({ position: 2, last: 3 });
     expect(found?.words).not.toContain('Forward');
     expect(page.act('show', { property: 'AC1 agreement' }).position).toBe(3);
-    expect(page.conversation.state().last).toBeGreaterThan(8);
+    expect(page.controller.state().last).toBeGreaterThan(8);
     expect(() => page.act('show', { property: 'AC2 finality' })).toThrow('no run to show');
   });
 });
@@ -112,9 +112,9 @@ test('of two searches only the later one puts a run on the path', async () => {
   page.act('find', { property: 'AC5 termination' });
   const found = await page.find('AC1 agreement');
   expect(found?.answers).toMatchObject([{ name: 'AC1 agreement', status: 'holds' }]);
-  expect(page.conversation.state().last).toBe(0);
+  expect(page.controller.state().last).toBe(0);
   await page.find('AC5 termination');
-  expect(page.conversation.state().last).toBeGreaterThan(0);
+  expect(page.controller.state().last).toBeGreaterThan(0);
 });
 
 test('a search follows a simulated run, on which equal messages were in flight', async () => {
@@ -152,9 +152,7 @@ test('a run without an end shows where it repeats', async () => {
   const page = pageOn(system, {});
   const found = await page.find();
   expect(found?.answers[0]?.note).toMatch(/by a run without an end: .* repeat.* forever/);
-  expect(page.conversation.state().history.filter(({ beginsCycle }) => beginsCycle)).toHaveLength(
-    1,
-  );
+  expect(page.controller.state().history.filter(({ beginsCycle }) => beginsCycle)).toHaveLength(1);
 });
 
 test('a counterexample from another start of the system can be stepped, and asked from', async () => {
@@ -179,6 +177,6 @@ test('a counterexample from another start of the system can be stepped, and aske
   const page = pageOn(system, file);
   page.take('one is asked for GO');
   expect((await page.find())?.words).toBe('right is violated here.');
-  const saved = JSON.parse(page.conversation.runFile().text.split('\n')[0] ?? '');
+  const saved = JSON.parse(page.controller.runFile().text.split('\n')[0] ?? '');
   expect(saved).toMatchObject({ start: 1, property: 'right' });
 });

@@ -79,9 +79,9 @@ describe('the server', () => {
     expect(JSON.parse((await act('apply', { offer: 0 })).text)).toMatchObject({ position: 1 });
     expect(JSON.parse((await act('undo')).text)).toMatchObject({ position: 0, last: 1 });
     expect(JSON.parse((await act('redo')).text)).toMatchObject({ position: 1, last: 1 });
-    const ran = JSON.parse((await act('run-on')).text) as State & { readonly said: string };
+    const ran = JSON.parse((await act('run-on')).text) as State & { readonly message: string };
     expect(ran.position).toBeGreaterThan(5);
-    expect(ran.said).toMatch(/^\d+ steps: /);
+    expect(ran.message).toMatch(/^\d+ steps: /);
     expect((await act('random')).status).toBe(200);
     const { text, headers } = await ask('GET', '/diagram.svg');
     expect(text).toMatch(/^<svg/);

@@ -1,24 +1,24 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseRunFile } from '../../src/cli/files/files.ts';
-import { randomOffer, ranOn } from '../../src/explorer/drive.ts';
-import { judgementsOf } from '../../src/explorer/judgement.ts';
+import { autoStep, randomOffer } from '../../src/explorer/auto-step.ts';
 import { type Offer, offersOf } from '../../src/explorer/offers.ts';
-import { saved, savedText } from '../../src/explorer/save.ts';
+import { evaluateProperties } from '../../src/explorer/property-status.ts';
+import { saved, toRunFileText } from '../../src/explorer/save.ts';
 import {
-  applied,
+  applyDecision,
   type ExplorerSession,
   here,
   isOnLoadedPath,
-  jumped,
+  jumpTo,
   openFile,
   openSession,
   redone,
-  returned,
+  returnToFile,
   undone,
   withSettings,
 } from '../../src/explorer/session.ts';
-import { present } from '../../src/explorer/shown.ts';
+import { present } from '../../src/explorer/view-model.ts';
 import { check, replay, run, runFileOf, stateDigest, variant } from '../../src/index.ts';
 import { natureOf } from '../../src/model/relation/kinds.ts';
 import { nonBlockingQuestion, twoPhaseCommit } from '../../src/protocols/index.ts';
@@ -33,7 +33,7 @@ function walked(session: ExplorerSession, shares: readonly number[]): ExplorerSe
     const offers = offersOf(current);
     const chosen = offers[Math.floor(share * offers.length)];
     if (chosen === undefined) return current;
-    current = applied(current, chosen.decision);
+    current = applyDecision(current, chosen.decision);
   }
   return current;
 }
@@ -41,7 +41,7 @@ function walked(session: ExplorerSession, shares: readonly number[]): ExplorerSe
 function take(session: ExplorerSession, matches: (offer: Offer) => boolean): ExplorerSession {
   const chosen = offersOf(session).find(matches);
   if (chosen === undefined) throw new Error('no such offer');
-  return applied(session, chosen.decision);
+  return applyDecision(session, chosen.decision);
 }
 
 const shares = fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 14 });
@@ -58,7 +58,7 @@ describe('every offer', () => {
         const fresh = openSession(system, { parameters });
         const session = walked(withSettings(fresh, { limited }), choices);
         for (const offer of offersOf(session)) {
-          const next = applied(session, offer.decision);
+          const next = applyDecision(session, offer.decision);
           expect(digest(next)).toBe(stateDigest(session.instance, offer.next.state));
         }
       }),
@@ -91,7 +91,7 @@ describe('every offer', () => {
   test('stays within the scope when limited to it, and is no fault when faults are off', () => {
     const session = openSession(twoPhaseCommit, { scope: { crashes: 1, partitions: 0 } });
     expect(session.settings.limited).toBe(true);
-    const crashed = applied(session, { type: 'crash', node: 'p1' });
+    const crashed = applyDecision(session, { type: 'crash', node: 'p1' });
     const kinds = offersOf(crashed).map(({ kind }) => kind);
     expect(kinds).not.toContain('crash');
     expect(kinds).not.toContain('crashWithin');
@@ -119,7 +119,7 @@ describe('back and forth', () => {
           session = undone(session);
         }
         for (let step = 0; step < digests.length; step++) {
-          expect(digest(jumped(session, step))).toBe(digests[step]);
+          expect(digest(jumpTo(session, step))).toBe(digests[step]);
           expect(digest(session)).toBe(digests[step]);
           session = redone(session);
         }
@@ -133,8 +133,8 @@ describe('back and forth', () => {
     const two = take(began, ({ kind }) => kind === 'deliver');
     const decision = two.path[2]?.entry?.decision;
     if (decision === undefined) throw new Error('no decision');
-    expect(applied(undone(two), decision).path).toHaveLength(3);
-    const back = jumped(two, 0);
+    expect(applyDecision(undone(two), decision).path).toHaveLength(3);
+    const back = jumpTo(two, 0);
     expect(take(back, ({ kind }) => kind === 'invoke').path).toHaveLength(3);
     expect(take(back, ({ kind }) => kind === 'crash').path).toHaveLength(2);
   });
@@ -142,7 +142,7 @@ describe('back and forth', () => {
   test('a step that is not on the path is refused in one sentence', () => {
     const session = openSession(twoPhaseCommit);
     for (const step of [-1, 1, 0.5, Number.NaN, '0'])
-      expect(() => jumped(session, step as number)).toThrow(/must be a whole number from 0 to 0/);
+      expect(() => jumpTo(session, step as number)).toThrow(/must be a whole number from 0 to 0/);
   });
 });
 
@@ -151,11 +151,11 @@ describe('a saved path', () => {
     fc.assert(
       fc.property(systems, shares, ({ system, parameters }, choices) => {
         const session = walked(openSession(system, { parameters }), choices);
-        const file = parseRunFile(savedText(session), 'saved');
+        const file = parseRunFile(toRunFileText(session), 'saved');
         const again = replay(system, file);
         expect(again.same).toBe(true);
         expect(again.ending).toBeUndefined();
-        expect(digest(jumped(openFile(system, file), session.position))).toBe(digest(session));
+        expect(digest(jumpTo(openFile(system, file), session.position))).toBe(digest(session));
       }),
       { numRuns: 40, seed: 3 },
     );
@@ -176,11 +176,13 @@ describe('a saved path', () => {
       ({ decision }) => decision.type === 'fire' && decision.process === 'p1',
     ];
     for (const matches of doubt) session = take(session, matches);
-    const agreement = judgementsOf(session).find(({ name }) => name === 'AC1 agreement');
+    const agreement = evaluateProperties(session).find(({ name }) => name === 'AC1 agreement');
     expect(agreement).toMatchObject({ status: 'violated', isViolatedNow: true, at: [7] });
     expect(saved(session).header.property).toBe('AC1 agreement');
     expect(replay(impatient, saved(session)).violated).toContain('AC1 agreement');
-    expect(judgementsOf(undone(session)).every(({ status }) => status !== 'violated')).toBe(true);
+    expect(evaluateProperties(undone(session)).every(({ status }) => status !== 'violated')).toBe(
+      true,
+    );
   });
 });
 
@@ -192,18 +194,18 @@ describe('a run file', () => {
   test('of the simulator is walked to its end, and is then saved as it was', () => {
     let session = openFile(twoPhaseCommit, file);
     expect(session.position).toBe(0);
-    for (const { decision } of file.decisions) session = applied(session, decision);
+    for (const { decision } of file.decisions) session = applyDecision(session, decision);
     expect(isOnLoadedPath(session)).toBe(true);
     expect(digest(session)).toBe(file.footer.state);
     expect(saved(session)).toBe(file);
   });
 
   test('is left by another choice and returned to', () => {
-    const middle = jumped(openFile(twoPhaseCommit, file), 5);
+    const middle = jumpTo(openFile(twoPhaseCommit, file), 5);
     const away = take(middle, ({ kind }) => kind === 'crash');
     expect(isOnLoadedPath(away)).toBe(false);
     expect(saved(away).header).toMatchObject({ origin: 'explorer' });
-    const back = returned(away);
+    const back = returnToFile(away);
     expect(back.position).toBe(5);
     expect(back.path).toHaveLength(file.decisions.length + 1);
   });
@@ -213,7 +215,7 @@ describe('a run file', () => {
     const found = result.properties.find(({ name }) => name === 'non-blocking')?.counterexample;
     if (found === undefined || !('header' in found)) throw new Error('no counterexample');
     const session = openFile(nonBlockingQuestion, found);
-    const { shown } = present(jumped(session, session.path.length - 1));
+    const { shown } = present(jumpTo(session, session.path.length - 1));
     expect(shown.origin).toMatchObject({ kind: 'counterexample', property: 'non-blocking' });
     expect(shown.properties.at(-1)).toMatchObject({ status: 'open' });
     expect(session.copies).toBe(1);
@@ -237,7 +239,9 @@ describe('a run file', () => {
 
 describe('steps that it takes by itself', () => {
   test('run on to the end of a commit without a fault', () => {
-    const { session, stop } = ranOn(openSession(twoPhaseCommit, { parameters: { votes: 'yes' } }));
+    const { session, stop } = autoStep(
+      openSession(twoPhaseCommit, { parameters: { votes: 'yes' } }),
+    );
     expect(present(session).shown.ending.kind).toBe('settled');
     expect(stop).not.toBe('bound');
     expect(session.settings.faults).toBe(true);
@@ -252,8 +256,8 @@ describe('steps that it takes by itself', () => {
         .every(({ processes }) => processes[0]?.state === 'prepared')
     )
       session = take(session, ({ kind }) => natureOf(kind) === 'step');
-    session = applied(session, { type: 'crash', node: 'coordinator' });
-    const done = ranOn(session);
+    session = applyDecision(session, { type: 'crash', node: 'coordinator' });
+    const done = autoStep(session);
     expect(done.stop).toBe('seen before');
     expect(present(done.session).shown.ending).toEqual({
       kind: 'blocked',
@@ -262,7 +266,7 @@ describe('steps that it takes by itself', () => {
   });
 
   test('run on stops at its bound', () => {
-    expect(ranOn(openSession(twoPhaseCommit), 3)).toMatchObject({ steps: 3, stop: 'bound' });
+    expect(autoStep(openSession(twoPhaseCommit), 3)).toMatchObject({ steps: 3, stop: 'bound' });
   });
 
   test('draw the same under the same seed, at the same step', () => {
@@ -271,7 +275,7 @@ describe('steps that it takes by itself', () => {
       for (let step = 0; step < 20; step++) {
         const offer = randomOffer(session);
         if (offer === undefined) break;
-        session = applied(session, offer.decision);
+        session = applyDecision(session, offer.decision);
       }
       return session.path.map(({ entry }) => entry?.decision);
     };
@@ -282,15 +286,19 @@ describe('steps that it takes by itself', () => {
 
 describe('claims', () => {
   const status = (session: ExplorerSession): string | undefined =>
-    judgementsOf(session).find(({ name }) => name === 'AC4 non-triviality')?.status;
+    evaluateProperties(session).find(({ name }) => name === 'AC4 non-triviality')?.status;
 
   test('are judged only while the path keeps to their timing and has no fault', () => {
     const session = openSession(twoPhaseCommit, { timing: 'synchronous' });
     expect(status(session)).toBe('holds');
     expect(status(withSettings(session, { timing: 'asynchronous' }))).toBe('not claimed');
-    expect(status(applied(session, { type: 'crash', node: 'p1' }))).toBe('not claimed');
+    expect(status(applyDecision(session, { type: 'crash', node: 'p1' }))).toBe('not claimed');
     const [timer] = here(session).state.nodes[1]?.running[0]?.state.timers ?? [];
-    const premature = applied(session, { type: 'fire', process: 'p1', timer: timer?.id ?? '' });
+    const premature = applyDecision(session, {
+      type: 'fire',
+      process: 'p1',
+      timer: timer?.id ?? '',
+    });
     expect(status(premature)).toBe('not claimed');
   });
 });

@@ -5,7 +5,7 @@ import { constant, exponential, uniform } from '../../src/model/data/distributio
 import type { Arrivals, FieldLaw } from '../../src/model/situation/loops.ts';
 import { createStreams } from '../../src/simulator/random.ts';
 import { arrivalTimes } from '../../src/simulator/workload/arrivals.ts';
-import { drawValue } from '../../src/simulator/workload/mixing.ts';
+import { drawValue } from '../../src/simulator/workload/operation-mix.ts';
 
 /** Times in ms. */
 function timesOf(arrivals: Arrivals, untilMs: number, seed = 1, fromMs = 0): number[] {

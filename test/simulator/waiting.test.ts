@@ -1,7 +1,7 @@
 /** Availability in time against its definition, moment by moment. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type Open, Waiting } from '../../src/simulator/metrics/waiting.ts';
+import { AvailabilityTracker, type Open } from '../../src/simulator/metrics/availability.ts';
 
 interface Asked {
   readonly client: string;
@@ -23,7 +23,7 @@ const acts = fc.array(
 test('the shares of time are those of the definition, counted in every microsecond', () => {
   fc.assert(
     fc.property(acts, fc.integer({ min: 0, max: 12 }), fc.nat(30), (list, limit, rest) => {
-      const waiting = new Waiting(limit);
+      const waiting = new AvailabilityTracker(limit);
       const asked: Asked[] = [];
       const underWay = new Map<string, Open>();
       let now = 0;

@@ -90,7 +90,7 @@ const modules: readonly (readonly [names: string, load: () => Promise<object>])[
 ];
 
 /** Loads only the module of this system; undefined if the name is not in the table. */
-export async function loadAlone(name: string): Promise<Loaded | undefined> {
+export async function loadSingleSystem(name: string): Promise<Loaded | undefined> {
   const load = modules.find(([names]) => names.split(' ').includes(name))?.[1];
   if (load === undefined) return undefined;
   return Object.values(await load()).find((one: Partial<Loaded>) => one.name === name);
@@ -98,7 +98,7 @@ export async function loadAlone(name: string): Promise<Loaded | undefined> {
 
 /** The built-in system of that name. The error for an unknown name suggests the nearest one. */
 export async function loadBuiltIn(name: string): Promise<Loaded> {
-  const alone = await loadAlone(name);
+  const alone = await loadSingleSystem(name);
   if (alone !== undefined) return alone;
   const { builtInSystem } = await import('../../patterns/registry.ts');
   return builtInSystem(name);

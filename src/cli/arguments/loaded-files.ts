@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 
 const loaded = new Set<string>();
 
-/** Every file that this thread loaded by {@link notingFiles}. */
+/** Every file that this thread loaded by {@link recordLoadedFiles}. */
 export const loadedFiles: ReadonlySet<string> = loaded;
 
 /** Records the files as they are loaded, since Node does not retain all of their scripts. */
-export async function notingFiles<T>(load: () => Promise<T>): Promise<T> {
+export async function recordLoadedFiles<T>(load: () => Promise<T>): Promise<T> {
   const session = new Session();
   session.connect();
   session.post('Debugger.enable');

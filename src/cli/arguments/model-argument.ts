@@ -4,8 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { extname, resolve } from 'node:path';
 import { type AnyModel, assertModel, builtInModel } from '../../histories/index.ts';
 import { UserMistake } from '../../index.ts';
-import { notRead } from '../files/reading.ts';
-import { refuseForeignModule } from '../files/text.ts';
+import { readError } from '../files/reading.ts';
+import { assertUtf8Module } from '../files/text.ts';
 import { javascript, loadModule, typescript } from './system-argument.ts';
 
 export interface NamedModel {
@@ -22,13 +22,13 @@ export async function namedModel(typed: string, cwd: string): Promise<NamedModel
     return { typed, model: builtInModel(typed), module: undefined };
   const path = resolve(cwd, typed);
   const source = await readFile(path).catch((error: unknown) => {
-    throw notRead(typed, error, cwd);
+    throw readError(typed, error, cwd);
   });
   if (!isModule)
     throw new UserMistake(
       `${typed} is no module; a model is in a file that ends in .ts, .mts, .js or .mjs and exports \`model\``,
     );
-  refuseForeignModule(source, typed);
+  assertUtf8Module(source, typed);
   const module = createHash('sha256').update(source).digest('hex');
   const exported = (await loadModule(path, typed, module)) as Readonly<Record<string, unknown>>;
   const names = Object.keys(exported).filter((name) => name !== 'default');

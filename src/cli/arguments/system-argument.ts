@@ -9,12 +9,12 @@ import {
   UserMistake,
 } from '../../index.ts';
 import type { MachineDefinition } from '../../workflows/index.ts';
-import { notRead } from '../files/reading.ts';
-import { refuseForeignModule } from '../files/text.ts';
+import { readError } from '../files/reading.ts';
+import { assertUtf8Module } from '../files/text.ts';
 import { loadBuiltIn } from './built-in-system.ts';
-import { notingFiles } from './loaded-files.ts';
+import { recordLoadedFiles } from './loaded-files.ts';
+import { describeLoadError, isInvalidMachineError, missingSystemHint } from './module-errors.ts';
 import { addModuleInputs, moduleHash } from './module-files.ts';
-import { isMachineRefused, loadingMistake, withoutSystem } from './module-mistakes.ts';
 import { importTypeScript } from './typescript.ts';
 import { isWorkflowFile, namedWorkflow, undoMistake } from './workflow-argument.ts';
 
@@ -33,14 +33,14 @@ export interface NamedSystem {
 /** Returns the system, or throws a {@link UserMistake} if it is abstract and has no machines to run. */
 export function machinesOf({ typed, system }: NamedSystem): AnySystem {
   if (system.kind !== 'transition-system') return system;
-  refuseBpmn(typed);
+  rejectBpmn(typed);
   throw new UserMistake(
     `"${system.name}" is an abstract system, which has no machines to run; use \`check ${typed}\``,
   );
 }
 
 /** Throws the BPMN-specific error if this abstract system was read from a workflow file. */
-export function refuseBpmn(typed: string): void {
+export function rejectBpmn(typed: string): void {
   if (!isWorkflowFile(typed)) return;
   throw new UserMistake(
     `${typed} is in BPMN, which does not say how long steps take or how often they fail, so there are no single runs of it; \`check ${typed}\` follows every way through the process`,
@@ -93,13 +93,13 @@ export async function exportsOf(
 ): Promise<{ readonly exported: unknown; readonly module: string }> {
   const path = resolve(cwd, typed);
   const source = await readFile(path).catch((error: unknown) => {
-    throw notRead(typed, error, cwd);
+    throw readError(typed, error, cwd);
   });
   if (!isModule(typed))
     throw new UserMistake(
       `${typed} is no module; a system is a file that ends in .ts, .mts, .js or .mjs and exports \`system\`, or a workflow file (.json, .yaml, .bpmn)`,
     );
-  refuseForeignModule(source, typed);
+  assertUtf8Module(source, typed);
   const module = await moduleHash(path, source);
   return { exported: await loadModule(path, typed, module), module };
 }
@@ -112,7 +112,7 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   const url = pathToFileURL(path).href;
   addModuleInputs(path, typed);
   try {
-    return await notingFiles(() =>
+    return await recordLoadedFiles(() =>
       typescript.includes(extname(path))
         ? importTypeScript(url)
         : (import(`${url}?${hash.slice(0, 8)}`) as Promise<unknown>),
@@ -120,7 +120,9 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   } catch (error) {
     if (isUserMistake(error)) throw new UserMistake(`${typed}: ${error.message}`);
     const source = await readFile(path, 'utf8').catch(() => '');
-    throw new ModuleLoadError(`${typed} cannot be loaded: ${loadingMistake(error, path, source)}`);
+    throw new ModuleLoadError(
+      `${typed} cannot be loaded: ${describeLoadError(error, path, source)}`,
+    );
   }
 }
 
@@ -131,7 +133,7 @@ async function systemOf(
   const { system } = (exported ?? {}) as { readonly system?: unknown };
   if (system === undefined)
     throw new UserMistake(
-      `${typed} does not export \`system\` ${await withoutSystem((exported ?? {}) as Readonly<Record<string, unknown>>, typed)}`,
+      `${typed} does not export \`system\` ${await missingSystemHint((exported ?? {}) as Readonly<Record<string, unknown>>, typed)}`,
     );
   const { kind, properties } = (system ?? {}) as {
     readonly kind?: unknown;
@@ -154,14 +156,15 @@ export function asMistakeOf(
 ): unknown {
   if (module === undefined || isUserMistake(error) || !(error instanceof Error)) return error;
   // A machine that is created in `nodes` fails after the module has loaded.
-  if (isMachineRefused(error)) return new UserMistake(`${typed}: ${loadingMistake(error, '', '')}`);
+  if (isInvalidMachineError(error))
+    return new UserMistake(`${typed}: ${describeLoadError(error, '', '')}`);
   const frame = error.stack?.split('\n').find((line) => /^\s+at /.test(line)) ?? '';
   const file = typed.split(/[/\\]/).at(-1) ?? typed;
   if (!frame.includes(file) && !frame.includes(encodeURIComponent(file))) return error;
   // In a module that is loaded as CommonJS (no "type": "module"), tsx does not keep line numbers.
   const line = new RegExp(`^[^?]*${escaped(file)}:(\\d+):\\d+\\)?$`).exec(frame)?.[1];
   const where = line === undefined ? '' : ` at line ${line}`;
-  return new UserMistake(`${typed} threw${where}: ${loadingMistake(error, '', '')}`);
+  return new UserMistake(`${typed} threw${where}: ${describeLoadError(error, '', '')}`);
 }
 
 function escaped(text: string): string {

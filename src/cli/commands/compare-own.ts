@@ -55,7 +55,7 @@ export async function compareOwn(
   const data = join(out, 'data.json');
   await prepareReport(out, data, [page], { version: 1 }, io);
   io.soFar?.(unfinishedReport(out, json, io));
-  const { cells, checks } = measured(named, own, given, io);
+  const { cells, checks } = measure(named, own, given, io);
   const words = ['compare', ...typed, '--out', given.out, ...(quick ? ['--quick'] : [])];
   const command = `${io.calledAs} ${shellCommand(words)}`;
   const explored = await writeExplorers(named, out, io);
@@ -76,7 +76,7 @@ export async function compareOwn(
   else {
     const where = `The page: ${page}${out === given.out ? '' : `. ${otherReport(given.out)}`}`;
     io.out(
-      `${paint('dim', command, io.hasColour)}\n\n${textOf(found, io)}${wrapped(where, io.width)}`,
+      `${paint('dim', command, io.hasColour)}\n\n${comparisonText(found, io)}${wrapped(where, io.width)}`,
     );
   }
   return exitOf[verdict];
@@ -87,7 +87,7 @@ interface Measured {
   readonly checks: readonly ShownCheck[];
 }
 
-function measured(
+function measure(
   named: readonly NamedSystem[],
   own: readonly OwnSystem[],
   { quick = false, json = false }: CompareArguments,
@@ -138,7 +138,7 @@ interface Found {
   readonly checks: readonly CheckedSystem[];
 }
 
-function textOf({ systems, cells, checks }: Found, io: Io): string {
+function comparisonText({ systems, cells, checks }: Found, io: Io): string {
   const rows = comparedPresets.map((preset) => [
     preset === 'none' ? 'no faults' : preset,
     ...cells

@@ -1,7 +1,7 @@
 /** `check --confirm spin`: Spin checks the exported model, and both results are compared. */
 import type { CheckResult, ExportedProperty, PromelaModel } from '../../index.ts';
 import { grouped } from '../output/words.ts';
-import { runSpin, type SpinAnswer, type SpinLimits, type SpinResult } from './spin.ts';
+import { runSpin, type SpinLimits, type SpinOutcome, type SpinResult } from './spin.ts';
 
 /** The result of Spin, as `check --json` prints it. */
 export interface Confirmation {
@@ -39,7 +39,7 @@ export function compared(
   result: CheckResult,
   model: PromelaModel,
   version: string,
-  answer: SpinAnswer,
+  answer: SpinOutcome,
 ): Confirmation {
   const ownOf = (name: string) => result.properties.find((property) => property.name === name);
   const isLate = ({ name }: ExportedProperty): boolean => ownOf(name)?.reason === 'late timers';
@@ -87,7 +87,7 @@ function verdictOf(
 }
 
 /** The comparison in sentences. */
-export function confirmationWords(confirmed: Confirmation): string {
+export function describeConfirmation(confirmed: Confirmation): string {
   const { version, agreed, reason, distinct = 0, seconds = 0, properties, leftOut } = confirmed;
   const spin = `Spin ${version}`;
   if (agreed === null) return `No second opinion from ${spin}: ${reason}.`;

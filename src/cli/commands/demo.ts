@@ -36,7 +36,7 @@ const next = [
 const mark = '<!-- counterpoint demo -->';
 
 export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitCode> {
-  await refuseForeign(out, io);
+  await assertReplaceable(out, io);
   await assertWritable(out, io);
   const done = run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true });
   const picture = scrolling(spaceTimeSvg(done, { hues: commitmentHues }), title);
@@ -71,7 +71,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
 }
 
 /** Only a page that this command wrote may be replaced. */
-async function refuseForeign(out: string, io: Io): Promise<void> {
+async function assertReplaceable(out: string, io: Io): Promise<void> {
   if (!(await exists(out, io))) return;
   const before = await readFile(resolve(io.cwd, out), 'utf8').catch(() => '');
   if (!before.trimEnd().endsWith(mark))

@@ -19,7 +19,7 @@ import {
   asMistakeOf,
   type NamedSystem,
   namedSystem,
-  refuseBpmn,
+  rejectBpmn,
 } from '../arguments/system-argument.ts';
 import { isWorkflowFile, workflowModule } from '../arguments/workflow-argument.ts';
 import { assertWritable, readRunFile, readText, writeText } from '../files/files.ts';
@@ -46,7 +46,7 @@ export async function exploreCommand(
     throw new UserMistake('--out writes a page that needs no server; leave out --port');
   const port = portOf(given.port);
   if (out !== undefined) await assertWritable(out, io);
-  const opened = await beside(await openedBy(typed, given, io), given.other, io);
+  const opened = await addSecondRun(await openArgument(typed, given, io), given.other, io);
   if (out !== undefined) {
     const { named, options, session } = opened;
     const { explorerPage } = await import('../../explorer/page-file.ts');
@@ -67,7 +67,7 @@ export async function exploreCommand(
 }
 
 /** Adds the second run file, if one was given. */
-async function beside(opened: Opened, name: string | undefined, io: Io): Promise<Opened> {
+async function addSecondRun(opened: Opened, name: string | undefined, io: Io): Promise<Opened> {
   if (name === undefined) return opened;
   const file = await readRunFile(name, io);
   const called = basename(name);
@@ -81,13 +81,17 @@ interface Opened {
   readonly session: ExplorerSession;
 }
 
-async function openedBy(typed: string, given: ExploreArguments, io: Io): Promise<Opened> {
+async function openArgument(typed: string, given: ExploreArguments, io: Io): Promise<Opened> {
   const timing = timingOf(given.timing);
   const common = { scope: given.scope ?? {}, ...(timing === undefined ? {} : { timing }) };
   if (!(await isRunFile(typed, io))) {
     const named = await namedSystem(typed, io.cwd);
-    const options = { ...common, parameters: given.set ?? {}, ...ofModule(named, typed) };
-    return { named, options, session: begun(named, (system) => openSession(system, options)) };
+    const options = { ...common, parameters: given.set ?? {}, ...moduleOptions(named, typed) };
+    return {
+      named,
+      options,
+      session: startSession(named, (system) => openSession(system, options)),
+    };
   }
   if (given.set !== undefined)
     throw new UserMistake(
@@ -96,8 +100,8 @@ async function openedBy(typed: string, given: ExploreArguments, io: Io): Promise
   const file = await readRunFile(typed, io);
   const named = await systemOfFile(file, typed, io);
   warnOfChange(file, named, io);
-  const options = { ...common, ...ofModule(named, file.header.system) };
-  const session = begun(named, (system) =>
+  const options = { ...common, ...moduleOptions(named, file.header.system) };
+  const session = startSession(named, (system) =>
     withPath(typed, io, () => openFile(system, file, options)),
   );
   const corrected = session.loaded?.corrected;
@@ -106,7 +110,7 @@ async function openedBy(typed: string, given: ExploreArguments, io: Io): Promise
 }
 
 /** How run files identify the user's module. */
-export function ofModule(
+export function moduleOptions(
   { module }: NamedSystem,
   named: string,
 ): Pick<SessionOptions, 'named' | 'module'> {
@@ -135,13 +139,13 @@ export async function exportOf(
 }
 
 /** Runs the user's own functions, and reports their errors as errors of the user's module. */
-function begun(
+function startSession(
   named: NamedSystem,
   open: (system: Exclude<NamedSystem['system'], { kind: 'transition-system' }>) => ExplorerSession,
 ): ExplorerSession {
   const { system, typed } = named;
   if (system.kind === 'transition-system') {
-    refuseBpmn(typed);
+    rejectBpmn(typed);
     throw new UserMistake(
       `"${typed}" is an abstract system, which makes no decisions that one could step through; use \`check\``,
     );

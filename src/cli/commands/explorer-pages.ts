@@ -16,14 +16,14 @@ export async function writeExplorers(
   if (systems.length === 0) return [];
   await makeFolder(join(out, dirname(explorerFile(''))), io);
   const { explorerPage } = await import('../../explorer/page-file.ts');
-  const { exportOf, ofModule } = await import('./explore.ts');
+  const { exportOf, moduleOptions } = await import('./explore.ts');
   const written = await Promise.all(
     systems.map(async (named) => {
       const { typed, module } = named;
       const from = await exportOf(named, io.cwd);
       const instance = instantiate(machinesOf(named));
       try {
-        const html = await explorerPage(typed, from, ofModule(named, typed), instance);
+        const html = await explorerPage(typed, from, moduleOptions(named, typed), instance);
         await writeText(join(out, explorerFile(typed)), html, io);
         return [typed];
       } catch (error) {

@@ -11,9 +11,9 @@ import {
   namedSystem,
 } from '../arguments/system-argument.ts';
 import { workloadArgument } from '../arguments/workload-argument.ts';
-import { assertFolder, keepRunFile } from '../files/kept-files.ts';
+import { assertFolder, writeNewRunFile } from '../files/numbered-files.ts';
 import type { ExitCode, Io } from '../io.ts';
-import type { KeptViolation } from '../output/fuzz-output.ts';
+import type { SavedViolation } from '../output/fuzz-output.ts';
 import { fuzzJson, fuzzText } from '../output/fuzz-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { bar, statusLine } from '../output/progress.ts';
@@ -38,11 +38,11 @@ export async function fuzzCommand(typed: string, given: FuzzArguments, io: Io): 
   try {
     const faults = await faultsArgument(given.faults, io);
     await assertFolder(out, io);
-    const result = withReportedVerdict(await fuzzed(system, given, faults, io));
-    const kept: KeptViolation[] = [];
+    const result = withReportedVerdict(await runFuzzer(system, given, faults, io));
+    const kept: SavedViolation[] = [];
     for (const violation of result.violations) {
       const runFile = withOrigin(violation.runFile, named);
-      const file = await keepRunFile(out, `${system.name} ${violation.property}`, runFile, io);
+      const file = await writeNewRunFile(out, `${system.name} ${violation.property}`, runFile, io);
       kept.push({
         ...violation,
         file,
@@ -67,13 +67,13 @@ export async function fuzzCommand(typed: string, given: FuzzArguments, io: Io): 
   }
 }
 
-async function fuzzed(
+async function runFuzzer(
   system: AnySystem,
   given: FuzzArguments,
   faults: string | Schedule | undefined,
   io: Io,
 ): Promise<FuzzResult> {
-  const { fuzzing } = await generators();
+  const { fuzzing } = await importFuzzing();
   const { runs, seed, scenario, set: parameters, json = false } = given;
   const asked = await workloadArgument(given.workload, io);
   if ('operations' in asked)
@@ -114,7 +114,7 @@ async function fuzzed(
 }
 
 /** fast-check is an optional peer dependency, needed only for fuzzing. */
-async function generators(): Promise<typeof import('../../fuzzing/index.ts')> {
+async function importFuzzing(): Promise<typeof import('../../fuzzing/index.ts')> {
   try {
     return await import('../../fuzzing/index.ts');
   } catch (error) {

@@ -56,7 +56,7 @@ export async function historyCommand(
     const seen =
       result.explanation && seenDespiteFailure(operations, failed, named.model, result.explanation);
     const quoted = result.verdict === 'violated' && !seen && quotedNumber(operations, named.model);
-    const hint = seen ? hintWords(seen) : quoted ? quotedWords(quoted, history) : undefined;
+    const hint = seen ? describeHint(seen) : quoted ? quotedWords(quoted, history) : undefined;
     if (json) io.out(jsonDocument(historyJson(result, hint)));
     else io.out(historyText(result, history, hint, path, given, io));
     return exitOf[result.verdict];
@@ -65,7 +65,7 @@ export async function historyCommand(
   }
 }
 
-function hintWords({ operation, line }: FailedOperation): string {
+function describeHint({ operation, line }: FailedOperation): string {
   const { returned: _, ...call } = operation;
   const words = describeOperation({ ...call, returned: call.invoked });
   return `line ${line} records that ${words} failed, but this answer shows its effect; if the client could not know the outcome, as after a time-out, record :info instead of :fail`;
@@ -106,14 +106,14 @@ function historyText(
   const lineOf = (operation: Operation): string => String(numbers.get(operation) ?? '');
   return [
     `${paint('dim', `${calledAs} ${shellCommand(words)}`, hasColour)}\n\n`,
-    wrapped(countsWords(result, operations, failed.length), width, 0, 2),
-    wrapped(paintVerdict(result.verdict, verdictWords(result), hasColour), width, 0, 2),
+    wrapped(describeCounts(result, operations, failed.length), width, 0, 2),
+    wrapped(paintVerdict(result.verdict, describeVerdict(result), hasColour), width, 0, 2),
     result.explanation === undefined ? '' : explanationText(result.explanation, lineOf, io),
     hint === undefined ? '' : `\n${wrapped(hint, width)}`,
   ].join('');
 }
 
-function countsWords(
+function describeCounts(
   { model, partitions, steps }: HistoryResult,
   all: readonly Operation[],
   failed: number,
@@ -127,7 +127,7 @@ function countsWords(
   return parts.join(', ');
 }
 
-function verdictWords(result: HistoryResult): string {
+function describeVerdict(result: HistoryResult): string {
   const { verdict, exercised, explanation, partitions, spent } = result;
   switch (verdict) {
     case 'holds':
@@ -149,7 +149,7 @@ function ofKey(explanation: Explanation | undefined): string {
 }
 
 /** How many operations of the order are printed. The last ones show the cause. */
-const lastPlaces = 12;
+const maxOperationsShown = 12;
 
 function explanationText(
   { linearization, blocked, open, sentence }: Explanation,
@@ -161,7 +161,7 @@ function explanationText(
     String(operation.process),
     describeOperation(operation),
   ];
-  const last = linearization.slice(-lastPlaces);
+  const last = linearization.slice(-maxOperationsShown);
   const left = linearization.length - last.length;
   const rows = [
     ...last.map(({ operation, state }, index) => [

@@ -41,7 +41,8 @@ export async function listCommand(
   else if (typed === 'presets') io.out(namesText('fault presets, for --faults', faults, io));
   else if (typed === 'calibration')
     io.out(namesText('published models', listed.filter(isCalibration), io));
-  else io.out([...listed.map((entry) => entryText(entry, io)), soonText(typed, io)].join(''));
+  else
+    io.out([...listed.map((entry) => entryText(entry, io)), smallerCheckText(typed, io)].join(''));
   return 0;
 }
 
@@ -130,7 +131,7 @@ function overview(entries: readonly Entry[], io: Io): string {
     const variants = entries.filter(({ variantOf }) => variantOf === name).length;
     const more = variants === 0 ? '' : ` (+${variants})`;
     const room = io.width - longest - 2 - more.length;
-    return `${name.padEnd(longest)}  ${shortened(description ?? '', room)}${more}\n`;
+    return `${name.padEnd(longest)}  ${truncate(description ?? '', room)}${more}\n`;
   });
   const published = entries.filter(isCalibration).length;
   const line = (text: string): string => wrapped(text, io.width, 0, 2);
@@ -145,7 +146,7 @@ function overview(entries: readonly Entry[], io: Io): string {
 }
 
 /** As many whole words as fit. */
-function shortened(text: string, room: number): string {
+function truncate(text: string, room: number): string {
   if (text.length <= room) return text;
   return `${text.slice(0, Math.max(0, room - 3)).replace(/[:;,.]?\s+\S*$/, '')}...`;
 }
@@ -175,7 +176,7 @@ function entryText(entry: Entry, io: Io): string {
       'parameters',
       parameters.map((one) => [
         `${one.name}=${String(one.default)}`,
-        [rangeWords(one), one.description]
+        [describeRange(one), one.description]
           .filter((text) => text !== '' && text !== null)
           .join('; '),
       ]),
@@ -195,13 +196,13 @@ function entryText(entry: Entry, io: Io): string {
 }
 
 /** For built-in names only: a user's system may have the same name. */
-function soonText(typed: string, io: Io): string {
+function smallerCheckText(typed: string, io: Io): string {
   const soon = answeredSoon[typed];
   const title = paint('dim', 'a smaller check that has an answer', io.hasColour);
   return soon === undefined ? '' : `  ${title}\n    ${io.calledAs} check ${soon}\n`;
 }
 
-function rangeWords({ min, max, oneOf }: Entry['parameters'][number]): string {
+function describeRange({ min, max, oneOf }: Entry['parameters'][number]): string {
   if (oneOf !== undefined) return oneOf.join(' | ');
   if (min === undefined) return '';
   return max === undefined ? `${min} or more` : `${min} to ${max}`;

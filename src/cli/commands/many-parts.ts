@@ -55,7 +55,7 @@ export async function partsCommand(
     json,
     io,
   );
-  const finished = blockMaker(parts);
+  const finished = blockWriter(parts);
   try {
     const slices = missing.flatMap((block) => slicesIn(block, question.asked));
     await makeSlices(
@@ -116,7 +116,7 @@ function slicesIn(block: number, asked: number): readonly Part[] {
 }
 
 /** Collects the slices of each block, and writes the block when they are complete. */
-function blockMaker({ header, write }: Parts): (slice: Slice) => Promise<void> {
+function blockWriter({ header, write }: Parts): (slice: Slice) => Promise<void> {
   const { question, properties } = header;
   const open = new Map<number, Slice[]>();
   return async (slice) => {

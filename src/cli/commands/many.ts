@@ -22,7 +22,7 @@ import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
 import { bar, statusLine } from '../output/progress.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
-import { unheardField, unheardIn, unheardWarning } from '../output/unheard.ts';
+import { unhandledIn, unheardField, unheardWarning } from '../output/unheard.ts';
 import { counted, exitOf, grouped, leftToCheck } from '../output/words.ts';
 import { slicesOf } from '../threads/run-pool.ts';
 
@@ -45,7 +45,7 @@ export async function manyCommand(
   const other = given.against === undefined ? undefined : await namedSystem(given.against, io.cwd);
   const otherSystem = other && machinesOf(other);
   const line = progressLine(runs * (other === undefined ? 1 : 2), json, io);
-  const workers = io.hasThreads ? (given.workers ?? usualWorkers(runs)) : 1;
+  const workers = io.hasThreads ? (given.workers ?? defaultWorkers(runs)) : 1;
   const made = (one: AnySystem, { typed }: NamedSystem): Promise<readonly Slice[]> =>
     slicesOf({ system: one, typed, options, workers, progress: line.progress }, io);
   let slices: readonly Slice[];
@@ -68,10 +68,12 @@ export async function manyCommand(
           differences: differencesOf(slices, others),
         });
   const file =
-    trace === undefined ? undefined : await keepViolation(many, named, system, options, trace, io);
+    trace === undefined
+      ? undefined
+      : await writeFirstViolation(many, named, system, options, trace, io);
   const unheard =
-    many.runs === 0 ? [] : unheardIn(system, optionsOfRun(system, options, `${given.seed}/1`));
-  const repeat = (seed: string): string => oneCommand(named, given, seed, io);
+    many.runs === 0 ? [] : unhandledIn(system, optionsOfRun(system, options, `${given.seed}/1`));
+  const repeat = (seed: string): string => singleRunCommand(named, given, seed, io);
   io.out(
     json
       ? jsonDocument({ ...manyJson(many, against, file), ...unheardField(unheard) })
@@ -100,7 +102,7 @@ export async function optionsOf(given: ManyArguments, io: Io): Promise<ManyOptio
 }
 
 /** A thread takes a second to start, which is the time of a few hundred runs. */
-function usualWorkers(runs: number): number {
+function defaultWorkers(runs: number): number {
   return runs < 500 ? 1 : availableParallelism();
 }
 
@@ -125,7 +127,7 @@ export function progressLine(of: number, json: boolean, io: Io) {
 }
 
 /** Repeats the first run that violates a property, and writes its run file. */
-async function keepViolation(
+async function writeFirstViolation(
   { violations }: ManyRuns,
   named: NamedSystem,
   system: AnySystem,
@@ -149,7 +151,12 @@ function commandOf({ typed }: NamedSystem, given: ManyArguments, io: Io): string
 }
 
 /** The command that shows one of the runs. */
-function oneCommand({ typed }: NamedSystem, given: ManyArguments, seed: string, io: Io): string {
+function singleRunCommand(
+  { typed }: NamedSystem,
+  given: ManyArguments,
+  seed: string,
+  io: Io,
+): string {
   const words = ['run', typed, '--seed', seed, ...situationWords(given), '--story'];
   return `${io.calledAs} ${shellCommand(words)}`;
 }

@@ -5,7 +5,7 @@ import { readParts } from '../files/part-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
-import { missingWords } from '../output/parts-output.ts';
+import { describeMissingBlocks } from '../output/parts-output.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { exitOf } from '../output/words.ts';
 
@@ -29,7 +29,7 @@ export async function mergeCommand(
   const missing = Array.from({ length: count }, (_, block) => block).filter(
     (block) => !there.has(block),
   );
-  if (missing.length > 0) io.err(`${missingWords(missing, count, folder)}\n`);
+  if (missing.length > 0) io.err(`${describeMissingBlocks(missing, count, folder)}\n`);
   const words = (seed: string, more: readonly string[]): string =>
     `${io.calledAs} ${shellCommand(['run', typed, '--seed', seed, ...more, ...situation])}`;
   io.out(

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { type PromelaModel, UserMistake } from '../../index.ts';
 
 /** The result of the search, or the reason why it is incomplete. */
-export type SpinAnswer = SpinResult | { readonly kind: 'unknown'; readonly reason: string };
+export type SpinOutcome = SpinResult | { readonly kind: 'unknown'; readonly reason: string };
 
 export interface SpinResult {
   readonly kind: 'done';
@@ -30,7 +30,7 @@ export interface SpinLimits {
 }
 
 /** The maximum search depth. Each step takes about 50 bytes. */
-const deepest = 10_000_000;
+const maxDepth = 10_000_000;
 
 /** An exact search without partial-order reduction, which checks assertions only. */
 const compilerFlags = ['-DSAFETY', '-DNOREDUCE', '-w'] as const;
@@ -53,7 +53,7 @@ export async function spinVersion(): Promise<string> {
 }
 
 /** Compiles and runs the verifier in a temporary folder. */
-export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<SpinAnswer> {
+export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<SpinOutcome> {
   const folder = await mkdtemp(join(tmpdir(), 'counterpoint-spin-'));
   const stop = new AbortController();
   const ignore = limits.onInterrupt(() => stop.abort('it was interrupted'));
@@ -70,7 +70,7 @@ export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<
     const optimized = model.distinct < worthOptimizing ? '-O0' : '-O2';
     const flags = [optimized, ...compilerFlags, `-DMEMLIM=${memory}`, `-DVECTORSZ=${vector}`];
     await compile('gcc', [...flags, '-o', 'pan', 'pan.c'], folder, signal);
-    const depth = Math.min(model.distinct + 100, deepest);
+    const depth = Math.min(model.distinct + 100, maxDepth);
     const slots = Math.min(30, Math.max(16, Math.ceil(Math.log2(model.distinct * 2))));
     const answer = await search(folder, ['-n', '-c0', `-m${depth}`, `-w${slots}`], signal);
     // Detects an excess of stored states before the search ends.
@@ -118,7 +118,7 @@ async function search(
 
 /** Proportional to the model's state count, so that a wrong model fails before it exhausts the machine's memory. */
 function megabytesFor({ distinct, stateBytes }: PromelaModel): number {
-  const bytes = 4 * distinct * (2 * stateBytes + 200) + 100 * Math.min(distinct, deepest);
+  const bytes = 4 * distinct * (2 * stateBytes + 200) + 100 * Math.min(distinct, maxDepth);
   return 512 + Math.ceil(bytes / 2 ** 20);
 }
 

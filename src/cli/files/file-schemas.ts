@@ -14,11 +14,11 @@ const duration = 'a number of milliseconds, zero or more';
 const milliseconds = v.pipe(v.number(duration), v.finite(duration), v.minValue(0, duration));
 const counting = 'a whole number, zero or more';
 const count = v.pipe(v.number(counting), v.safeInteger(counting), v.minValue(0, counting));
-const ordinalLegal = 'a whole number, 1 or more';
+const ordinalMessage = 'a whole number, 1 or more';
 const ordinal = v.pipe(
-  v.number(ordinalLegal),
-  v.safeInteger(ordinalLegal),
-  v.minValue(1, ordinalLegal),
+  v.number(ordinalMessage),
+  v.safeInteger(ordinalMessage),
+  v.minValue(1, ordinalMessage),
 );
 
 /** A message, an event or an operation: an object with a type and any other fields. */
@@ -61,10 +61,10 @@ const decision = v.variant('type', [
 ]) satisfies v.GenericSchema<unknown, Decision>;
 
 const parameter = v.union([v.string(), v.number(), v.boolean()], 'a text, a number or a boolean');
-const seedLegal = 'a whole number or a text';
+const seedMessage = 'a whole number or a text';
 const seed = v.union(
-  [v.pipe(v.number(), v.safeInteger(seedLegal)), v.pipe(v.string(), v.nonEmpty(seedLegal))],
-  seedLegal,
+  [v.pipe(v.number(), v.safeInteger(seedMessage)), v.pipe(v.string(), v.nonEmpty(seedMessage))],
+  seedMessage,
 );
 const digest = v.pipe(
   v.string('sixteen hexadecimal digits'),

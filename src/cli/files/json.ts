@@ -17,7 +17,7 @@ export function jsonOfLine(text: string, what: string): unknown {
 }
 
 /** The maximum nesting depth, as in histories. Later processing is recursive. */
-const deepest = 500;
+const maxDepth = 500;
 
 function parsed(
   given: string,
@@ -32,7 +32,7 @@ function parsed(
   const open: Set<string>[] = [];
   const enter = (line: number, character: number): void => {
     open.push(new Set());
-    if (open.length > deepest) refuse(line, character, `it nests more than ${deepest} deep`);
+    if (open.length > maxDepth) refuse(line, character, `it nests more than ${maxDepth} deep`);
   };
   const leave = (): void => {
     open.pop();

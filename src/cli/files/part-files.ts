@@ -44,7 +44,7 @@ export interface Parts {
 }
 
 const headerFile = 'runs.json';
-const headerForm = record<PartsHeader & { readonly counterpoint: 'parts'; readonly version: 1 }>(
+const headerSchema = record<PartsHeader & { readonly counterpoint: 'parts'; readonly version: 1 }>(
   {
     counterpoint: anything,
     version: anything,
@@ -68,7 +68,7 @@ export async function openParts(folder: string, header: PartsHeader, place: Plac
   if (!(await exists(path, place))) await writeText(path, text, place);
   // Another process may have written the file at the same time, for the same runs or for others.
   const there = await readText(path, place);
-  if (there !== text) refuseOthers(folder, headerOf(there, path), header);
+  if (there !== text) assertSameRuns(folder, headerOf(there, path), header);
   return partsIn(folder, there, place);
 }
 
@@ -82,7 +82,7 @@ export async function readParts(folder: string, place: Place): Promise<Parts> {
   return partsIn(folder, await readText(path, place), place);
 }
 
-function refuseOthers(folder: string, there: PartsHeader, here: PartsHeader): void {
+function assertSameRuns(folder: string, there: PartsHeader, here: PartsHeader): void {
   for (const key of ['release', 'typed', 'options', 'situation'] as const) {
     const [one, other] = [there[key], here[key]].map((value) => JSON.stringify(value) ?? 'none');
     if (one === other) continue;
@@ -147,6 +147,6 @@ function headerOf(text: string, path: string): PartsHeader {
   const value = jsonOf(text, path);
   if (!isRecord(value) || value.counterpoint !== 'parts' || value.version !== 1)
     throw new UserMistake(`${path} does not describe parts that this counterpoint can read`);
-  refuseMisfit(headerForm, value, path);
+  refuseMisfit(headerSchema, value, path);
   return value as unknown as PartsHeader;
 }

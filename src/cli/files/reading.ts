@@ -22,7 +22,7 @@ export async function readText(path: string, place: Place): Promise<string> {
   const given = await (path === '-'
     ? (place.readInput ?? readStandardInput)()
     : readFile(resolve(place.cwd ?? '.', path)).catch((error: unknown) => {
-        throw notRead(path, error, place.cwd);
+        throw readError(path, error, place.cwd);
       }));
   const text = typeof given === 'string' ? given : textOf(given, sourceOf(path));
   // No supported format starts with a code fence, but text copied from a web page or a chat may.
@@ -34,7 +34,7 @@ export async function readText(path: string, place: Place): Promise<string> {
 }
 
 /** The error for an unreadable file. For a missing docs example, it gives the path of this package's copy. */
-export function notRead(path: string, error: unknown, cwd = '.'): UserMistake {
+export function readError(path: string, error: unknown, cwd = '.'): UserMistake {
   const example = isMissing(error) && /^(\.\/)?docs\//.test(path) ? join(packageRoot, path) : '';
   const where = existsSync(example)
     ? `; the one of this package is ${relative(resolve(cwd), example)}`

@@ -18,7 +18,7 @@ export async function prepareReport(
   place: Place,
 ): Promise<void> {
   await makeFolder(out, place);
-  await refuseForeign([data, ...pages], place);
+  await assertReplaceable([data, ...pages], place);
   for (const file of [...pages, data]) await assertWritable(file, place);
   if (await exists(data, place)) return;
   const { version, systems = [] } = kind;
@@ -76,7 +76,7 @@ export async function makeFolder(out: string, { cwd = '.' }: Place): Promise<voi
 }
 
 /** A folder with a data.json of `compare` is written again. In any other folder, no file is replaced. */
-async function refuseForeign(files: readonly string[], place: Place): Promise<void> {
+async function assertReplaceable(files: readonly string[], place: Place): Promise<void> {
   const [data = ''] = files;
   const before = await readFile(resolve(place.cwd ?? '.', data), 'utf8').catch(() => '');
   if (dataStart.test(before)) return;

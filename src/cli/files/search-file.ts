@@ -17,7 +17,7 @@ import { UserMistake } from '../../index.ts';
 import { fileReason, isMissing } from './reading.ts';
 
 /** The chunk size, in words. */
-const pieceWords = 1 << 18;
+const chunkWords = 1 << 18;
 const digestBytes = 32;
 const mark = '{"counterpoint":"search",';
 
@@ -52,7 +52,7 @@ export function openSearchFile(path: string, named: string): SearchFile | undefi
     }
   };
   const { size } = fstatSync(file);
-  const begin = Buffer.alloc(Math.min(size, 4 * pieceWords));
+  const begin = Buffer.alloc(Math.min(size, 4 * chunkWords));
   read(begin, 0);
   const lineEnd = begin.indexOf('\n');
   if (!begin.subarray(0, mark.length).equals(Buffer.from(mark)) || lineEnd < 0)
@@ -93,7 +93,7 @@ export class SearchFileWriter {
   readonly #beside: string;
   readonly #file: number;
   readonly #hash: Hash = createHash('sha256');
-  readonly #piece = new Int32Array(pieceWords);
+  readonly #piece = new Int32Array(chunkWords);
 
   constructor(path: string, named: string, about: About) {
     this.#path = path;
@@ -105,9 +105,9 @@ export class SearchFileWriter {
   }
 
   write(words: Int32Array): void {
-    for (let at = 0; at < words.length; at += pieceWords) {
+    for (let at = 0; at < words.length; at += chunkWords) {
       // The search's memory may be shared, and shared memory cannot be written to a file directly.
-      const part = words.subarray(at, at + pieceWords);
+      const part = words.subarray(at, at + chunkWords);
       this.#piece.set(part);
       this.#append(new Uint8Array(this.#piece.buffer, 0, part.byteLength));
     }

@@ -13,7 +13,7 @@ export function textOf(given: Uint8Array, source: string): string {
     throw new UserMistake(`${source} ${what}`);
   };
   const packed = startsWith(given, [0x1f, 0x8b]);
-  const bytes = packed ? unpacked(given, refuse) : given;
+  const bytes = packed ? decompress(given, refuse) : given;
   if (bytes.length > constants.MAX_STRING_LENGTH) return refuse(`is too large: ${limit}`);
   const archive = archives.find(({ magic }) => startsWith(bytes, magic));
   if (archive !== undefined)
@@ -30,7 +30,7 @@ export function textOf(given: Uint8Array, source: string): string {
 }
 
 /** Rejects a module that is not UTF-8. Node would decode it as UTF-8 anyway, which could merge two names. */
-export function refuseForeignModule(bytes: Uint8Array, source: string): void {
+export function assertUtf8Module(bytes: Uint8Array, source: string): void {
   textOf(bytes, source);
   if (!isUtf8(bytes) || bytes.includes(0))
     throw new UserMistake(
@@ -38,7 +38,7 @@ export function refuseForeignModule(bytes: Uint8Array, source: string): void {
     );
 }
 
-type Refuse = (what: string) => never;
+type Reject = (what: string) => never;
 
 const limit = `the most that is read is ${Math.floor(constants.MAX_STRING_LENGTH / 2 ** 20)} MB of text`;
 
@@ -55,7 +55,7 @@ function startsWith(bytes: Uint8Array, magic: readonly number[]): boolean {
   return magic.every((byte, index) => bytes[index] === byte);
 }
 
-function unpacked(bytes: Uint8Array, refuse: Refuse): Uint8Array {
+function decompress(bytes: Uint8Array, refuse: Reject): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: constants.MAX_STRING_LENGTH });
   } catch (error) {
@@ -71,7 +71,7 @@ function unpacked(bytes: Uint8Array, refuse: Refuse): Uint8Array {
  * The kind of UTF-16, from the byte-order mark. Without a mark it is found from zero bytes: all formats begin
  * with ASCII characters, which UTF-16 writes as a zero byte and another one (RFC 4627, section 3).
  */
-function utf16Of(bytes: Uint8Array, refuse: Refuse): 'utf-16le' | 'utf-16be' | undefined {
+function utf16Of(bytes: Uint8Array, refuse: Reject): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second, third, fourth] = bytes;
   const isLittle32 = second === (first === 0xff ? 0xfe : 0) && third === 0 && fourth === 0;
   const isBig32 = first === 0 && second === 0 && (third === 0xfe || third === 0);
@@ -81,7 +81,7 @@ function utf16Of(bytes: Uint8Array, refuse: Refuse): 'utf-16le' | 'utf-16be' | u
   return undefined;
 }
 
-function utf16Text(bytes: Uint8Array, encoding: string, refuse: Refuse): string {
+function utf16Text(bytes: Uint8Array, encoding: string, refuse: Reject): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
@@ -91,14 +91,14 @@ function utf16Text(bytes: Uint8Array, encoding: string, refuse: Refuse): string 
   }
 }
 
-function utf8Text(bytes: Uint8Array, refuse: Refuse): string {
+function utf8Text(bytes: Uint8Array, refuse: Reject): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
-    const at = firstForeignByte(bytes);
+    const at = firstInvalidByte(bytes);
     const lineStart = bytes.lastIndexOf(0x0a, at - 1) + 1;
     const line = bytes.subarray(0, at).filter((byte) => byte === 0x0a).length + 1;
-    if (isBeginning(bytes.subarray(at)))
+    if (isCharacterPrefix(bytes.subarray(at)))
       return refuse('ends within a character: it is cut off, or not in UTF-8');
     const byte = bytes[at] ?? 0;
     const sign = new TextDecoder('windows-1252').decode(bytes.subarray(at, at + 1));
@@ -109,7 +109,7 @@ function utf8Text(bytes: Uint8Array, refuse: Refuse): string {
 }
 
 /** The index of the first byte that is not part of a character in UTF-8. */
-function firstForeignByte(bytes: Uint8Array): number {
+function firstInvalidByte(bytes: Uint8Array): number {
   const replaced = '\uFFFD';
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
   const isReplacedHere = (at: number): boolean =>
@@ -127,7 +127,7 @@ function firstForeignByte(bytes: Uint8Array): number {
 }
 
 /** Whether these are the first bytes of one character. */
-function isBeginning(bytes: Uint8Array): boolean {
+function isCharacterPrefix(bytes: Uint8Array): boolean {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true }) === '';
   } catch {

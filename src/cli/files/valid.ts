@@ -11,11 +11,11 @@ export function valid<T extends v.GenericSchema>(
 ): v.InferOutput<T> {
   const result = v.safeParse(schema, value);
   if (result.success) return result.output;
-  throw new UserMistake(sentence(result.issues[0], what));
+  throw new UserMistake(describeIssue(result.issues[0], what));
 }
 
 /** The error message for one issue: field, value, valid values. */
-function sentence(issue: v.BaseIssue<unknown>, what: string): string {
+function describeIssue(issue: v.BaseIssue<unknown>, what: string): string {
   const path = issue.path?.map(({ key }) => key) ?? [];
   const field = path.reduce<string>(
     (text, key) =>
@@ -31,12 +31,12 @@ function sentence(issue: v.BaseIssue<unknown>, what: string): string {
   if (words.length > 1 && typeof issue.input === 'string')
     return `${where} is ${shown(issue.input)}${suggestion(issue.input, words)}`;
   const ownWords = !issue.message.startsWith('Invalid ');
-  const legal = ownWords ? issue.message : legalWords(issue.expected ?? '', words);
+  const legal = ownWords ? issue.message : describeExpected(issue.expected ?? '', words);
   return `${where} is ${shown(issue.input)}; it must be ${legal}`;
 }
 
 /** The valid values in plain words, instead of valibot's. */
-function legalWords(expected: string, words: readonly string[]): string {
+function describeExpected(expected: string, words: readonly string[]): string {
   if (words.length > 1) return `one of ${words.join(', ')}`;
   return { Object: 'an object', Array: 'a list' }[expected] ?? expected;
 }

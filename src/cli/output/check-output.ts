@@ -8,7 +8,7 @@ import type {
 } from '../../index.ts';
 import { listed } from '../../model/data/listed.ts';
 import type { AlsoChecked, Answer } from '../arguments/question.ts';
-import { type Confirmation, confirmationWords } from '../commands/confirm.ts';
+import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
 import type { Io } from '../io.ts';
 import type { CounterexampleStory } from './counterexample-story.ts';
 import { otherCounterexamples } from './counterexamples.ts';
@@ -217,7 +217,7 @@ function notAsked({ notAsked: names }: CheckResult, width: number): readonly str
 
 function confirmationNote({ confirmation, io }: CheckDetails): readonly string[] {
   if (confirmation === undefined) return [];
-  return ['\n', wrapped(confirmationWords(confirmation), io.width)];
+  return ['\n', wrapped(describeConfirmation(confirmation), io.width)];
 }
 
 /** The longest counterexample that is printed unasked, in lines. */

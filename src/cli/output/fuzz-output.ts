@@ -11,14 +11,14 @@ import { steppingText } from './stepping.ts';
 import { counted, leftToCheck, settings } from './words.ts';
 
 /** A violation and the file that it was written to. */
-export interface KeptViolation extends Violation {
+export interface SavedViolation extends Violation {
   readonly file: string;
   /** The run in sentences. */
   readonly story: string;
 }
 
 /** The JSON output of `fuzz --json`. */
-export function fuzzJson(result: FuzzResult, violations: readonly KeptViolation[]) {
+export function fuzzJson(result: FuzzResult, violations: readonly SavedViolation[]) {
   const { system, scenario, parameters, seed, runs, verdict, properties, coverage } = result;
   return {
     system,
@@ -55,7 +55,7 @@ interface Details {
 
 export function fuzzText(
   result: FuzzResult,
-  violations: readonly KeptViolation[],
+  violations: readonly SavedViolation[],
   details: Details,
 ): string {
   const { command, io } = details;
@@ -66,7 +66,7 @@ export function fuzzText(
   return [
     `${paint('dim', command, hasColour)}\n\n`,
     wrapped(`${system}${where}, seed ${seed}${set === '' ? '' : `, ${set}`}`, width, 0, 2),
-    wrapped(paintVerdict(result.verdict, verdictWords(result), hasColour), width),
+    wrapped(paintVerdict(result.verdict, describeVerdict(result), hasColour), width),
     '\n',
     propertyTable(result.properties, io),
     leftToCheck(details.system, result.properties, width),
@@ -76,7 +76,7 @@ export function fuzzText(
   ].join('');
 }
 
-function verdictWords({ verdict, properties, runs, violations }: FuzzResult): string {
+function describeVerdict({ verdict, properties, runs, violations }: FuzzResult): string {
   switch (verdict) {
     case 'holds':
       return heldInRuns(properties, runs);
@@ -89,7 +89,7 @@ function verdictWords({ verdict, properties, runs, violations }: FuzzResult): st
 }
 
 function violationText(
-  one: KeptViolation,
+  one: SavedViolation,
   { runs }: FuzzResult,
   details: Details,
 ): readonly string[] {

@@ -42,7 +42,7 @@ function fields({ scenario, preset, ...rest }: ManyRuns) {
   return { ...rest, scenario: scenario ?? null, preset: preset ?? null };
 }
 
-interface Telling {
+interface OutputOptions {
   /** The command that repeats all runs, and the one that shows the run of one seed. */
   readonly command: string;
   readonly repeat: (seed: string) => string;
@@ -54,7 +54,7 @@ interface Telling {
 export function manyText(
   many: ManyRuns,
   against: Against | null | undefined,
-  { command, repeat, trace, file }: Telling,
+  { command, repeat, trace, file }: OutputOptions,
   io: Io,
 ): string {
   const { width, hasColour } = io;
@@ -63,14 +63,14 @@ export function manyText(
     ...opening(many, io),
     ...many.violations.flatMap(({ property, runs, seeds }) => [
       wrapped(
-        `${property}: violated in ${shareWords(runs)}; seeds ${seeds.join(', ')}${runs.count > seeds.length ? ', ...' : ''}`,
+        `${property}: violated in ${describeShare(runs)}; seeds ${seeds.join(', ')}${runs.count > seeds.length ? ', ...' : ''}`,
         width,
         0,
         2,
       ),
       `  ${repeat(seeds[0] ?? '')}\n`,
     ]),
-    trace === undefined ? '' : fileWords(trace, file, width),
+    trace === undefined ? '' : describeTraceFile(trace, file, width),
     ...(many.runs === 0 ? [] : tables(many, io)),
     ...(against === null ? ['\n', wrapped(notCompared, width)] : []),
     ...(against ? againstText(many, against, io) : []),
@@ -110,11 +110,11 @@ function opening(many: ManyRuns, { width, hasColour }: Io): readonly string[] {
     ),
     ...faults.map((fault) => wrapped(`- ${faultClause(fault)}`, width, 2, 2)),
     '\n',
-    wrapped(paintVerdict(many.verdict, verdictWords(many), hasColour), width),
+    wrapped(paintVerdict(many.verdict, describeManyVerdict(many), hasColour), width),
   ];
 }
 
-export function verdictWords({
+export function describeManyVerdict({
   verdict,
   properties,
   runs,
@@ -148,7 +148,7 @@ function requestsOf(figures: ManyRuns['figures']): RequestCounts {
   return { arrived: sum('arrived'), returned: sum('returned'), errors: sum('errors') };
 }
 
-function fileWords(trace: string, file: string | undefined, width: number): string {
+function describeTraceFile(trace: string, file: string | undefined, width: number): string {
   return wrapped(
     file === undefined
       ? `Nothing was written to ${trace}: no run violated a property.`
@@ -168,7 +168,7 @@ function outcomeTable(
     .filter(([, { count }]) => count > 0)
     .map(([outcome, share]) => [outcome, ...shareCells(share)]);
   const known = Object.entries(reasons).sort(([, a], [, b]) => b - a);
-  const shown = known.slice(0, mostReasons).map(([reason, count]) => `- ${count}: ${reason}`);
+  const shown = known.slice(0, maxReasons).map(([reason, count]) => `- ${count}: ${reason}`);
   const more = known.length - shown.length;
   return [
     table(['outcome', 'runs', 'share', 'interval'], rows, io),
@@ -186,13 +186,13 @@ function outcomeTable(
   ].join('');
 }
 
-const mostReasons = 5;
+const maxReasons = 5;
 
 function shareCells({ count, share, low, high }: Share): readonly string[] {
   return [grouped(count), percent(share), `${percent(low)} to ${percent(high)}`];
 }
 
-function shareWords({ count, of, share, low, high }: Share): string {
+function describeShare({ count, of, share, low, high }: Share): string {
   return `${grouped(count)} of ${counted(of, 'run')} (${percent(share)}, ${percent(low)} to ${percent(high)})`;
 }
 
@@ -249,7 +249,7 @@ function againstText(one: ManyRuns, { many, differences }: Against, io: Io): rea
   return [
     '\n',
     wrapped(
-      `Against ${many.system}${many.scenario === undefined ? '' : `, scenario ${many.scenario}`} on the same seeds: ${verdictWords(many)}.`,
+      `Against ${many.system}${many.scenario === undefined ? '' : `, scenario ${many.scenario}`} on the same seeds: ${describeManyVerdict(many)}.`,
       io.width,
     ),
     '\n',

@@ -3,7 +3,7 @@ import { shellCommand } from '../../reports/page/shell-command.ts';
 import type { ManyRuns } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { paintVerdict, wrapped } from './layout.ts';
-import { verdictWords } from './many-output.ts';
+import { describeManyVerdict } from './many-output.ts';
 import { counted, grouped } from './words.ts';
 
 /** The blocks of one call. */
@@ -38,13 +38,17 @@ export function partsText(many: ManyRuns, done: PartsDone, io: Io): string {
       `Shard ${shard.index}/${shard.of}: ${counted(blocks, 'block')} of runs, ${grouped(made)} made, ${grouped(found)} found in ${folder}${left === 0 ? '' : `, ${grouped(left)} missing; the same command makes them`}.`,
       width,
     ),
-    wrapped(paintVerdict(many.verdict, verdictWords(many), hasColour), width),
+    wrapped(paintVerdict(many.verdict, describeManyVerdict(many), hasColour), width),
     wrapped(`When all shards are done: ${calledAs} ${shellCommand(['merge', folder])}`, width),
   ].join('');
 }
 
 /** `3 of 200 blocks are missing: 17, 30 to 31; ...` */
-export function missingWords(missing: readonly number[], of: number, folder: string): string {
+export function describeMissingBlocks(
+  missing: readonly number[],
+  of: number,
+  folder: string,
+): string {
   const ranges: [number, number][] = [];
   for (const block of missing) {
     const last = ranges.at(-1);

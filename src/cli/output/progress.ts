@@ -74,10 +74,10 @@ export function workProgress({ what, done, of }: Work, seconds: number): string 
   const share = done / of;
   // An estimate from the first few percent is unreliable, unless they took long.
   const left = seconds < (share < 0.05 ? 30 : 10) ? undefined : (seconds * (1 - share)) / share;
-  return `${bar(share)}${left === undefined ? '' : `, ${timeInWords(left)} left`}: ${what}`;
+  return `${bar(share)}${left === undefined ? '' : `, ${formatDuration(left)} left`}: ${what}`;
 }
 
-function timeInWords(seconds: number): string {
+function formatDuration(seconds: number): string {
   if (seconds >= 90) return `about ${Math.round(seconds / 60)} min`;
   return seconds >= 10 ? `about ${10 * Math.round(seconds / 10)} s` : 'a few seconds';
 }

@@ -36,7 +36,7 @@ export function listeningForUnheard(
 }
 
 /** The unhandled messages of one run. */
-export function unheardIn(system: AnySystem, options: RunOptions): readonly UnheardMessage[] {
+export function unhandledIn(system: AnySystem, options: RunOptions): readonly UnheardMessage[] {
   const { listener, unheard } = listeningForUnheard(system, options);
   run(system, { ...options, listener });
   return unheard();

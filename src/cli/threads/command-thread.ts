@@ -17,7 +17,7 @@ export interface CommandWork {
 }
 
 /** Messages from the worker; `done` is the last. */
-export type CommandSaid =
+export type CommandMessage =
   | { readonly kind: 'out' | 'err' | 'soFar'; readonly text: string }
   | { readonly kind: 'done'; readonly code: ExitCode };
 
@@ -32,7 +32,7 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
   try {
     const ended = await new Promise<ExitCode | 'interrupt' | 'memory'>((resolve, reject) => {
       ignore = io.onInterrupt(() => resolve('interrupt'));
-      worker.on('message', (said: CommandSaid) => {
+      worker.on('message', (said: CommandMessage) => {
         if (said.kind === 'done') resolve(said.code);
         else if (said.kind === 'soFar') soFar = said.text;
         else io[said.kind](said.text);

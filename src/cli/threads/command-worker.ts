@@ -2,19 +2,19 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { main } from '../command.ts';
 import { readStandardInput } from '../files/reading.ts';
-import type { CommandSaid, CommandWork } from './command-thread.ts';
+import type { CommandMessage, CommandWork } from './command-thread.ts';
 
 const { argv, screen } = workerData as CommandWork;
-const say = (said: CommandSaid): void => parentPort?.postMessage(said);
+const post = (said: CommandMessage): void => parentPort?.postMessage(said);
 
 const code = await main(argv, {
   ...screen,
-  out: (text) => say({ kind: 'out', text }),
-  err: (text) => say({ kind: 'err', text }),
-  soFar: (text) => say({ kind: 'soFar', text }),
+  out: (text) => post({ kind: 'out', text }),
+  err: (text) => post({ kind: 'err', text }),
+  soFar: (text) => post({ kind: 'soFar', text }),
   readInput: readStandardInput,
   hasThreads: false,
   // The main thread ends this one.
   onInterrupt: () => () => {},
 });
-say({ kind: 'done', code });
+post({ kind: 'done', code });

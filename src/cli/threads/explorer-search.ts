@@ -1,5 +1,5 @@
 /** Runs the searches of the explorer's server: small ones inline, larger ones in a worker thread. */
-import type { Found, Searcher, SearchQuestion } from '../../explorer/index.ts';
+import type { Searcher, SearchOutcome, SearchQuery } from '../../explorer/index.ts';
 import type { Question } from '../arguments/question.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { answerIfSmall, answerInThread, type Hooks } from './check-thread.ts';
@@ -16,11 +16,15 @@ export function searcherOf(named: NamedSystem, cwd: string): Searcher {
       return () => {};
     };
     const question = questionOf(named, cwd, asked);
-    return { found: found(question, named, { progress, onInterrupt }), stop: () => stop() };
+    return { found: runSearch(question, named, { progress, onInterrupt }), stop: () => stop() };
   };
 }
 
-async function found(question: Question, named: NamedSystem, hooks: Hooks): Promise<Found> {
+async function runSearch(
+  question: Question,
+  named: NamedSystem,
+  hooks: Hooks,
+): Promise<SearchOutcome> {
   // Lets the response reach the page before the search blocks this thread.
   await new Promise((resolve) => setImmediate(resolve));
   const answer = (await answerIfSmall(question, named)) ?? (await answerInThread(question, hooks));
@@ -31,7 +35,7 @@ async function found(question: Question, named: NamedSystem, hooks: Hooks): Prom
 function questionOf(
   { typed, loadedAs = typed }: NamedSystem,
   cwd: string,
-  { parameters = {}, timing, scope = {}, ...asked }: SearchQuestion,
+  { parameters = {}, timing, scope = {}, ...asked }: SearchQuery,
 ): Question {
   return {
     typed: loadedAs,

@@ -4,7 +4,7 @@ import { Tinypool } from 'tinypool';
 import { type AnySystem, UserMistake } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
-import type { SliceAnswer, SliceRequest } from './run-worker.ts';
+import type { SliceRequest, SliceResponse } from './run-worker.ts';
 import { threadEntry } from './thread-entry.ts';
 
 export interface PoolRequest {
@@ -53,7 +53,7 @@ export async function makeSlices(
   const interrupt = new AbortController();
   const ignore = io.onInterrupt(() => interrupt.abort());
   try {
-    if (request.workers === 1) await slicesHere(request, interrupt.signal);
+    if (request.workers === 1) await slicesInMainThread(request, interrupt.signal);
     else await slicesInThreads(request, io.cwd, interrupt.signal);
   } finally {
     ignore();
@@ -61,11 +61,11 @@ export async function makeSlices(
 }
 
 /** The maximum number of runs in a slice. Ctrl-C discards unfinished slices. */
-const mostInPart = 100;
+const maxSliceRuns = 100;
 
 /** Slices are small enough for progress updates and load balancing, and large enough to amortise messaging. */
 function partsOf(runs: number, workers: number): readonly Part[] {
-  const size = Math.min(mostInPart, Math.max(5, Math.ceil(runs / (workers * 8))));
+  const size = Math.min(maxSliceRuns, Math.max(5, Math.ceil(runs / (workers * 8))));
   return Array.from({ length: Math.ceil(runs / size) }, (_, part) => ({
     from: part * size + 1,
     count: Math.min(size, runs - part * size),
@@ -73,9 +73,9 @@ function partsOf(runs: number, workers: number): readonly Part[] {
 }
 
 /** The longest that Ctrl-C goes unnoticed when runs execute in this thread, unless one run takes longer. */
-const deafMs = 200;
+const interruptLatencyMs = 200;
 
-async function slicesHere(
+async function slicesInMainThread(
   { system, options, parts, progress }: SlicesRequest,
   interrupt: AbortSignal,
 ): Promise<void> {
@@ -86,7 +86,7 @@ async function slicesHere(
       const began = performance.now();
       await progress(runSlice(system, options, from + done, next));
       done += next;
-      size = performance.now() - began < deafMs / 2 ? size * 2 : Math.max(1, size >> 1);
+      size = performance.now() - began < interruptLatencyMs / 2 ? size * 2 : Math.max(1, size >> 1);
       // Ctrl-C is handled between two slices.
       await new Promise((resume) => setImmediate(resume));
     }
@@ -108,7 +108,7 @@ async function slicesInThreads(
   });
   const made = parts.map(async ({ from, count }) => {
     const request: SliceRequest = { typed, cwd, options, from, count };
-    const answer = (await pool.run(request)) as SliceAnswer;
+    const answer = (await pool.run(request)) as SliceResponse;
     if ('kind' in answer)
       throw answer.isMistake ? new UserMistake(answer.error.message) : answer.error;
     await progress(answer);

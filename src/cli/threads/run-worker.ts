@@ -13,11 +13,11 @@ export interface SliceRequest {
   readonly count: number;
 }
 
-export type SliceAnswer = Slice | Failed;
+export type SliceResponse = Slice | Failed;
 
 const loaded = new Map<string, Promise<AnySystem>>();
 
-export async function slice(request: SliceRequest): Promise<SliceAnswer> {
+export async function slice(request: SliceRequest): Promise<SliceResponse> {
   const { typed, cwd, options, from, count } = request;
   let system = loaded.get(typed);
   if (system === undefined) {

@@ -16,7 +16,7 @@ export interface StudyWork {
 }
 
 /** Messages from a worker, each with the index of its study. */
-export type StudySaid =
+export type StudyMessage =
   | { readonly kind: 'made'; readonly index: number; readonly comparison: Comparison }
   | (Failed & { readonly index: number });
 
@@ -34,7 +34,7 @@ export function studyThreads(): StudyThreads {
   let done: Int32Array = new Int32Array();
   return {
     begin(asked) {
-      const settle: ((said: StudySaid) => void)[] = [];
+      const settle: ((said: StudyMessage) => void)[] = [];
       const results = asked.map(
         (_, at) =>
           new Promise<Comparison>((resolve, reject) => {
@@ -47,7 +47,7 @@ export function studyThreads(): StudyThreads {
       const workerData: StudyWork = { asked, taken, done };
       for (let count = Math.min(asked.length, availableParallelism()); count > 0; count--) {
         const worker = new Worker(threadEntry('study-worker'), { workerData });
-        worker.on('message', (said: StudySaid) => settle[said.index]?.(said));
+        worker.on('message', (said: StudyMessage) => settle[said.index]?.(said));
         worker.on('error', (error: Error) => {
           for (const [index, one] of settle.entries()) one({ ...failed(error), index });
         });

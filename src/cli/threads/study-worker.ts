@@ -2,10 +2,10 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { compare } from '../../studies/index.ts';
 import { failed } from './check-thread.ts';
-import type { StudySaid, StudyWork } from './study-threads.ts';
+import type { StudyMessage, StudyWork } from './study-threads.ts';
 
 const { asked, taken, done } = workerData as StudyWork;
-const say = (said: StudySaid): void => parentPort?.postMessage(said);
+const post = (said: StudyMessage): void => parentPort?.postMessage(said);
 
 for (;;) {
   const index = Atomics.add(taken, 0, 1);
@@ -18,8 +18,8 @@ for (;;) {
         Atomics.store(done, index, Math.floor((1000 * parts) / of));
       },
     });
-    say({ kind: 'made', index, comparison });
+    post({ kind: 'made', index, comparison });
   } catch (error) {
-    say({ ...failed(error), index });
+    post({ ...failed(error), index });
   }
 }

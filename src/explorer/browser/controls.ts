@@ -129,9 +129,9 @@ function bindStandalone(window: Window, explorer: Explorer, standalone: Standalo
     window.history.replaceState(null, '', `#run=${await standalone.link()}`);
     try {
       await window.navigator.clipboard.writeText(window.location.href);
-      page.setText('said', 'The link to this run is copied.');
+      page.setText('message', 'The link to this run is copied.');
     } catch {
-      page.setText('said', 'The address of this page now leads to this run.');
+      page.setText('message', 'The address of this page now leads to this run.');
     }
   });
   window.addEventListener('hashchange', () => {

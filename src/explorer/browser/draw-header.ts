@@ -5,7 +5,7 @@ import { button, el, type Page } from './dom.ts';
 export function drawHeader(page: Page, state: PageState): void {
   const about = [state.description, state.parameters.join(', ')];
   page.setText('about', about.filter((part) => part !== '').join(' – '));
-  page.setText('said', state.said);
+  page.setText('message', state.message);
   drawToolbar(page, state);
   drawStatus(page, state);
   drawPropertyMenu(page, state);

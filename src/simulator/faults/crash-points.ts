@@ -32,7 +32,7 @@ export function watched(fault: CrashFault): WatchedCrash {
 }
 
 /** Where in a step the node crashes. */
-export type Strike =
+export type CrashPosition =
   /** Before the node receives the message. */
   | { readonly when: 'beforeStep' }
   /** After this number of sends and writes of the step. */
@@ -41,7 +41,7 @@ export type Strike =
   | { readonly when: 'afterStep' };
 
 /** A dry run of a step, without the crash. */
-export interface TriedStep {
+export interface DryRun {
   /** The type of the message that the step handles, if it handles one. */
   readonly received: string | undefined;
   /** Whether it is a decision of the node. A restart is not. */
@@ -55,15 +55,15 @@ export interface TriedStep {
 
 /** Whether the point lies in the step, and the counter after it. */
 export interface Counted {
-  readonly strike: Strike | undefined;
+  readonly strike: CrashPosition | undefined;
   readonly next: CrashWatch;
 }
 
 /** Looks for the point in a step. */
-export function strikeIn(watch: CrashWatch, step: TriedStep): Counted {
+export function findCrashPoint(watch: CrashWatch, step: DryRun): Counted {
   const { point } = watch;
   let { remaining, awaitsDurable } = watch;
-  const counted = (strike?: Strike): Counted => ({
+  const counted = (strike?: CrashPosition): Counted => ({
     strike,
     next: { point, remaining, awaitsDurable },
   });
@@ -102,7 +102,7 @@ export function strikeIn(watch: CrashWatch, step: TriedStep): Counted {
 }
 
 /** Whether the point counts the event that the step handles, and not an effect. */
-function handles({ message, any }: CrashPoint, { received, isDecision }: TriedStep): boolean {
+function handles({ message, any }: CrashPoint, { received, isDecision }: DryRun): boolean {
   if (any === 'decision') return isDecision;
   if (received === undefined) return false;
   return any === 'receive' || received === message;
@@ -117,7 +117,7 @@ function isNamed({ message, any }: CrashPoint, effect: Executed): boolean {
 /** A crash that is due in the current step. */
 export interface Due {
   readonly fault: CrashFault;
-  readonly strike: Strike;
+  readonly strike: CrashPosition;
 }
 
 /**
@@ -127,19 +127,19 @@ export interface Due {
  */
 export function firstStrike(
   crashes: readonly WatchedCrash[],
-  tried: (crashAfter: number | undefined) => Pick<TriedStep, 'effects' | 'points'>,
-  about: Omit<TriedStep, 'effects' | 'points'>,
+  tried: (crashAfter: number | undefined) => Pick<DryRun, 'effects' | 'points'>,
+  about: Omit<DryRun, 'effects' | 'points'>,
 ): { readonly due: Due | undefined; readonly left: readonly WatchedCrash[] } {
-  const whole: TriedStep = { ...about, ...tried(undefined) };
+  const whole: DryRun = { ...about, ...tried(undefined) };
   let due: Due | undefined;
   for (const { fault, watch } of crashes) {
-    const { strike } = strikeIn(watch, whole);
+    const { strike } = findCrashPoint(watch, whole);
     if (strike === undefined) continue;
     if (due === undefined || place(strike) < place(due.strike)) due = { fault, strike };
   }
-  const counted = (list: readonly WatchedCrash[], step: TriedStep): readonly WatchedCrash[] =>
+  const counted = (list: readonly WatchedCrash[], step: DryRun): readonly WatchedCrash[] =>
     list.flatMap(({ fault, watch }) => {
-      const { strike, next } = strikeIn(watch, step);
+      const { strike, next } = findCrashPoint(watch, step);
       return strike === undefined ? [{ fault, watch: next }] : [];
     });
   if (due === undefined) return { due, left: counted(crashes, whole) };
@@ -155,7 +155,7 @@ export function firstStrike(
   }
 }
 
-function place(strike: Strike): number {
+function place(strike: CrashPosition): number {
   if (strike.when === 'within') return strike.crashAfter;
   return strike.when === 'beforeStep' ? -1 : Number.POSITIVE_INFINITY;
 }

@@ -7,7 +7,7 @@ import type { Fault } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { catalogue, type Need } from './catalogue.ts';
 
-export interface Promises {
+export interface FaultModel {
   /** Whether the system declares tolerance of this kind of fault. */
   readonly survives: (kind: Fault['fault']) => boolean;
   /** The nodes that a fault of this kind may affect. */
@@ -18,7 +18,7 @@ export interface Promises {
   readonly losesDisks: boolean;
 }
 
-export function promisesOf({ network, nodes, timing, system }: Instance): Promises {
+export function promisesOf({ network, nodes, timing, system }: Instance): FaultModel {
   const ids = nodes.map(({ id }) => id);
   const recovering = nodes
     .filter(({ processes }) => processes.every(({ process }) => process.recover !== undefined))

@@ -17,7 +17,7 @@ import { createStreams, legalSeed, type Seed } from '../random.ts';
 import { situationOf } from '../run-settings.ts';
 import { catalogue, type Field, faultKinds } from './catalogue.ts';
 import { pick, shuffled } from './partitions.ts';
-import { type Promises, promisesOf } from './promises.ts';
+import { type FaultModel, promisesOf } from './promises.ts';
 
 /** The options of `run` that a seed draws. */
 export interface Profile {
@@ -69,12 +69,12 @@ export function profileOf(instance: Instance, seed: Seed): Profile {
   // Short delays if the system relies on bounds for them.
   const calm = isTimely ? 0.1 : 1;
   return {
-    latency: drawnLaw(chance, 'latency', 40 * calm, 10 * calm),
-    forceLatency: drawnLaw(chance, 'disk', 30 * calm, 5 * calm),
+    latency: drawDistribution(chance, 'latency', 40 * calm, 10 * calm),
+    forceLatency: drawDistribution(chance, 'disk', 30 * calm, 5 * calm),
     links: chance.happens('bandwidth', isTimely ? 0 : 0.2)
       ? [{ msPerByte: tenThousandth(chance.between('bandwidth', 0.0005, 0.05)) }]
       : [],
-    faults: [...hostilePhase(instance, chance, hostileMs), healing(instance, chance, hostileMs)],
+    faults: [...faultPhase(instance, chance, hostileMs), healing(instance, chance, hostileMs)],
     horizonMs: hostileMs + recoveryMs(instance),
   };
 }
@@ -92,7 +92,12 @@ function chances(seed: Seed) {
   };
 }
 
-function drawnLaw(chance: Chances, knob: string, meanMs: number, minMs: number): Distribution {
+function drawDistribution(
+  chance: Chances,
+  knob: string,
+  meanMs: number,
+  minMs: number,
+): Distribution {
   const mean = tenth(chance.between(knob, 0.05 * meanMs, meanMs));
   const min = tenth(chance.between(knob, 0, Math.min(minMs, mean)));
   const kind = chance.draw(`${knob} law`)();
@@ -115,7 +120,7 @@ const ending: readonly Knob[] = ['restart', 'heal'];
 const knobs = [...new Set([...first, ...faultKinds])].filter((knob) => !ending.includes(knob));
 
 /** Draws the faults that the system tolerates. Each kind is enabled with its own probability. */
-function hostilePhase(instance: Instance, chance: Chances, hostileMs: number): Schedule {
+function faultPhase(instance: Instance, chance: Chances, hostileMs: number): Schedule {
   const promises = promisesOf(instance);
   const { survives, recovering, losesDisks } = promises;
   const isAllowed = (knob: Knob): boolean => {
@@ -140,7 +145,7 @@ function hostilePhase(instance: Instance, chance: Chances, hostileMs: number): S
 function drawnFields(
   kind: Fault['fault'],
   instance: Instance,
-  { nodesFor }: Promises,
+  { nodesFor }: FaultModel,
   chance: Chances,
 ): object {
   const fields: Readonly<Record<string, Field>> = catalogue[kind].fields;

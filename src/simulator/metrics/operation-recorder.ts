@@ -2,9 +2,9 @@
 import type { Address } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import { Fifo } from '../workload/fifo.ts';
+import { AvailabilityTracker, type Open } from './availability.ts';
 import { DurationRecorder, type Histograms } from './durations.ts';
 import type { Availability, ClientMetrics, OperationMetrics } from './metrics.ts';
-import { type Open, Waiting } from './waiting.ts';
 
 /** Counts of one group of operations. */
 class Group {
@@ -58,7 +58,7 @@ export class OperationRecorder {
   starting: Address | undefined;
   readonly #histograms: Histograms | undefined;
   readonly #answerWithinMs: number;
-  readonly #waiting: Waiting;
+  readonly #waiting: AvailabilityTracker;
   readonly #all: Group;
   readonly #byType = new Map<string, Group>();
   readonly #byClient = new Map<Address, Group>();
@@ -72,7 +72,7 @@ export class OperationRecorder {
   constructor(answerWithinMs: number, histograms: Histograms | undefined) {
     this.#histograms = histograms;
     this.#answerWithinMs = answerWithinMs;
-    this.#waiting = new Waiting(Math.round(answerWithinMs * 1000));
+    this.#waiting = new AvailabilityTracker(Math.round(answerWithinMs * 1000));
     this.#all = new Group(histograms, '');
   }
 
@@ -97,7 +97,7 @@ export class OperationRecorder {
     for (const group of this.#groupsOf(open)) {
       group.invoked++;
       group.attempts++;
-      if (arrived !== undefined) group.waited(atUs - arrived.askedAt);
+      if (arrived !== undefined) group.waited(atUs - arrived.arrivedAt);
     }
   }
 
@@ -116,7 +116,7 @@ export class OperationRecorder {
       if (degraded) group.degraded++;
       if (inTime) group.inTime++;
       else group.failed++;
-      group.latency.record(atUs - open.askedAt);
+      group.latency.record(atUs - open.arrivedAt);
     }
   }
 

@@ -36,7 +36,7 @@ interface NodeCounts {
 }
 
 /** A node goes up or down. */
-interface Turn {
+interface StatusChange {
   readonly node: number;
   readonly up: boolean;
   readonly atUs: number;
@@ -51,7 +51,7 @@ export class MetricsRecorder {
   readonly #marks = new Map<string, number>();
   readonly #isUp: boolean[];
   /** Changes since the last decision. They do not count if the run ends with that decision. */
-  #turns: Turn[] = [];
+  #turns: StatusChange[] = [];
   readonly #operations: OperationRecorder;
   readonly #spans: SpanRecorder;
   #events = 0;
@@ -151,7 +151,7 @@ export class MetricsRecorder {
   }
 
   /** Announces that the call will be retried, so that the next `failed` mark does not end it. */
-  goesOn(call: string): void {
+  willRetry(call: string): void {
     this.#operations.goesOn(call);
   }
 

@@ -22,7 +22,7 @@ export function spansIn(trace: readonly TraceEntry[], span: Span): readonly Seen
       if (effect.type !== 'mark') continue;
       const { process, name } = effect;
       const wasOpen = open.has(process);
-      if (moved(span, open, process, name, atUs) !== undefined) {
+      if (applyMark(span, open, process, name, atUs) !== undefined) {
         const ended = seen.findLast((one) => one.process === process);
         if (ended !== undefined) ended.toMs = atUs / 1000;
       } else if (!wasOpen && open.has(process))
@@ -35,7 +35,7 @@ export function spansIn(trace: readonly TraceEntry[], span: Span): readonly Seen
  * Updates the open spans with a mark, and returns the start time if the mark ends one. A second start mark, as from
  * a participant that recovers in the prepared state, continues the open span.
  */
-function moved(
+function applyMark(
   { from, to }: Span,
   open: Map<Address, number>,
   process: Address,
@@ -74,7 +74,7 @@ export class SpanRecorder {
 
   mark(process: Address, name: string, atUs: number): void {
     for (const span of this.#spans) {
-      const since = moved(span, span.open, process, name, atUs);
+      const since = applyMark(span, span.open, process, name, atUs);
       if (since !== undefined) record(span, process, atUs - since);
     }
   }

@@ -40,7 +40,7 @@ export function arrivalTimes(
         return at;
       });
     case 'poisson': {
-      const law = gapLaw(arrivals.perSecond);
+      const law = gapDistribution(arrivals.perSecond);
       return within(() => {
         at += gap(law);
         return at;
@@ -51,7 +51,7 @@ export function arrivalTimes(
     case 'diurnal': {
       const { perSecond, amplitude = 0.5, periodMs = dayMs, peakAtMs = periodMs / 2 } = arrivals;
       // Lewis and Shedler 1979: draw at the highest rate, then keep each arrival with the probability rate / highest.
-      const law = gapLaw(perSecond * (1 + amplitude));
+      const law = gapDistribution(perSecond * (1 + amplitude));
       return () => {
         for (;;) {
           at += gap(law);
@@ -65,12 +65,12 @@ export function arrivalTimes(
   }
 }
 
-function gapLaw(perSecond: number): Distribution {
+function gapDistribution(perSecond: number): Distribution {
   return exponential(1000 / perSecond);
 }
 
 /** Bounds the loop, which would not end if all phases had length 0. */
-const mostIdlePhases = 100_000;
+const maxIdlePhases = 100_000;
 
 function bursts(
   { perSecond, offPerSecond = 0, on, off }: Extract<Arrivals, { readonly kind: 'bursts' }>,
@@ -88,7 +88,7 @@ function bursts(
       const next =
         rate === 0
           ? Number.POSITIVE_INFINITY
-          : at + streams.duration('arrivals', owner, gapLaw(rate));
+          : at + streams.duration('arrivals', owner, gapDistribution(rate));
       if (next <= phaseEnds) {
         at = next;
         return at <= until ? at : undefined;
@@ -96,9 +96,9 @@ function bursts(
       at = phaseEnds;
       isOn = !isOn;
       phaseEnds = at + streams.duration('phases', owner, isOn ? on : off);
-      if (idle > mostIdlePhases)
+      if (idle > maxIdlePhases)
         throw new UserMistake(
-          `nothing arrives in ${mostIdlePhases} phases of the bursts of loop ${owner}; give them longer ones or a higher rate`,
+          `nothing arrives in ${maxIdlePhases} phases of the bursts of loop ${owner}; give them longer ones or a higher rate`,
         );
     }
     return undefined;

@@ -13,19 +13,28 @@ import { type ClosedLoop, callOf, type OpenLoop } from '../../model/situation/lo
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { MetricsRecorder } from '../metrics/recorder.ts';
-import type { PendingAsk } from '../pending.ts';
+import type { PendingWorkload } from '../pending.ts';
 import type { Streams } from '../random.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { microseconds } from '../sampling.ts';
 import type { Timeline } from '../timeline.ts';
 import { arrivalTimes } from './arrivals.ts';
-import type { Asking, Cause, Line, Listed, OpenCall, Source, Stream, User } from './asks.ts';
+import type {
+  Cause,
+  ClientQueue,
+  Listed,
+  OpenCall,
+  QueuedOperation,
+  Source,
+  Stream,
+  User,
+} from './client-state.ts';
 import { Fifo } from './fifo.ts';
-import { type DrawnOperation, drawOperation } from './mixing.ts';
+import { type DrawnOperation, drawOperation } from './operation-mix.ts';
 
 /** An operation that the client is starting. */
-export interface Begun {
-  readonly asking: Asking;
+export interface StartedOperation {
+  readonly asking: QueuedOperation;
   readonly attempt: number;
 }
 
@@ -39,7 +48,7 @@ export class WorkloadDriver {
   readonly #timeline: Timeline;
   readonly #recorder: MetricsRecorder;
   readonly #untilUs: number;
-  readonly #lines = new Map<Address, Line>();
+  readonly #lines = new Map<Address, ClientQueue>();
   readonly #calls = new Map<string, OpenCall>();
 
   constructor(
@@ -67,7 +76,7 @@ export class WorkloadDriver {
   }
 
   /** Handles an event of the workload. Returns the client at which an operation has arrived, if any. */
-  happen({ cause }: PendingAsk): Pick<Line, 'node' | 'position'> | undefined {
+  happen({ cause }: PendingWorkload): Pick<ClientQueue, 'node' | 'position'> | undefined {
     switch (cause.kind) {
       case 'stream': {
         const drawn = this.#draw(cause);
@@ -89,7 +98,7 @@ export class WorkloadDriver {
         return cause.line;
       }
       case 'timeout':
-        if (this.#askAgain(cause.call)) return undefined;
+        if (this.#scheduleRetry(cause.call)) return undefined;
         this.#recorder.givenUp(cause.call.name, this.#timeline.now);
         this.#end(cause.call);
         return undefined;
@@ -104,7 +113,7 @@ export class WorkloadDriver {
   }
 
   /** Whether a response has made the event obsolete. */
-  isVoid({ cause }: PendingAsk): boolean {
+  isVoid({ cause }: PendingWorkload): boolean {
     if (cause.kind !== 'timeout' && cause.kind !== 'again') return false;
     const { stage, attempts } = cause.call;
     return stage === 'over' || (cause.kind === 'timeout' && attempts > cause.attempt);
@@ -124,7 +133,7 @@ export class WorkloadDriver {
   }
 
   /** Takes the first waiting operation of the process, which the caller starts now. */
-  begin(process: Address): Begun | undefined {
+  begin(process: Address): StartedOperation | undefined {
     const asking = this.#lines.get(process)?.waiting.take();
     if (asking === undefined) return undefined;
     const { call, watcher } = asking;
@@ -134,7 +143,7 @@ export class WorkloadDriver {
   }
 
   /** After {@link begin}: `isStarted` is false if the client crashed before the operation, which then waits again. */
-  begun(process: Address, { asking, attempt }: Begun, isStarted: boolean): void {
+  begun(process: Address, { asking, attempt }: StartedOperation, isStarted: boolean): void {
     const { call, watcher } = asking;
     if (!isStarted) {
       if (call !== undefined) call.stage = 'waiting';
@@ -165,7 +174,8 @@ export class WorkloadDriver {
     if (call === undefined) return;
     // The failure of an attempt that has already timed out changes nothing.
     const isKnown = name === 'failed' && call.stage !== 'asked';
-    if (isKnown || (name === 'failed' && this.#askAgain(call))) this.#recorder.goesOn(call.name);
+    if (isKnown || (name === 'failed' && this.#scheduleRetry(call)))
+      this.#recorder.willRetry(call.name);
     else this.#end(call);
   }
 
@@ -180,7 +190,7 @@ export class WorkloadDriver {
         this.#end(call);
   }
 
-  #lineOf(instance: Instance, process: Address): Line {
+  #lineOf(instance: Instance, process: Address): ClientQueue {
     let line = this.#lines.get(process);
     if (line === undefined) {
       const { node } = instance.placeOf(process);
@@ -192,7 +202,11 @@ export class WorkloadDriver {
     return line;
   }
 
-  #beginStream(loop: ClientLoop, { arrivals, operations, ...span }: OpenLoop, line: Line): void {
+  #beginStream(
+    loop: ClientLoop,
+    { arrivals, operations, ...span }: OpenLoop,
+    line: ClientQueue,
+  ): void {
     const owner = `${loop.name} ${loop.process}`;
     const from = microseconds(span.fromMs ?? 0);
     const until = Math.min(this.#untilUs, microseconds(span.untilMs ?? Number.POSITIVE_INFINITY));
@@ -201,7 +215,7 @@ export class WorkloadDriver {
     this.#plan({ kind: 'stream', loop, owner, line, times, left });
   }
 
-  #beginUsers(loop: ClientLoop, closed: ClosedLoop, line: Line, think: Distribution): void {
+  #beginUsers(loop: ClientLoop, closed: ClosedLoop, line: ClientQueue, think: Distribution): void {
     const { users = 1, operations = Number.POSITIVE_INFINITY } = closed;
     const hasCalls = loop.mix.every(({ fields }) => fields.call?.kind === 'serial');
     for (let index = 1; index <= users; index++) {
@@ -268,7 +282,7 @@ export class WorkloadDriver {
   }
 
   /** Schedules a retry, if one is left. */
-  #askAgain(call: OpenCall): boolean {
+  #scheduleRetry(call: OpenCall): boolean {
     const { retries } = call;
     if (retries === undefined || call.attempts >= retries.attempts) return false;
     call.attempts++;

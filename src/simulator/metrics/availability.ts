@@ -9,7 +9,7 @@ export interface Open {
   readonly client: Address;
   readonly type: string;
   /** The arrival time, which is before the start if the operation was queued at its client. */
-  readonly askedAt: number;
+  readonly arrivedAt: number;
 }
 
 interface Client {
@@ -21,7 +21,7 @@ interface Client {
 }
 
 /** All times in whole microseconds. */
-export class Waiting {
+export class AvailabilityTracker {
   readonly #limitUs: number;
   readonly #clients = new Map<Address, Client>();
   /** Operations within the deadline, and overdue ones, each in order of arrival. */
@@ -39,7 +39,7 @@ export class Waiting {
   asked(client: Address, type: string, now: number): Open {
     this.#advance(now);
     if (!this.#clients.has(client)) this.#clients.set(client, { late: 0, lateSince: 0, lateUs: 0 });
-    const open: Open = { client, type, askedAt: now };
+    const open: Open = { client, type, arrivedAt: now };
     this.#open.add(open);
     return open;
   }
@@ -87,7 +87,7 @@ export class Waiting {
   /** Advances time. Operations become overdue in order of arrival. */
   #advance(now: number): void {
     for (const open of this.#open) {
-      const lateAt = open.askedAt + this.#limitUs;
+      const lateAt = open.arrivedAt + this.#limitUs;
       if (lateAt >= now) break;
       this.#pass(lateAt);
       this.#open.delete(open);

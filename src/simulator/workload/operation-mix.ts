@@ -64,7 +64,7 @@ export function drawValue(law: Exclude<FieldLaw, { kind: 'serial' }>, draw: () =
 }
 
 const tables = new Map<string, Float64Array>();
-const tablesAtMost = 16;
+const maxTables = 16;
 
 /**
  * The distribution function of Zipf's law over ranks: `P(rank <= i) = H(i, s) / H(n, s)` with the
@@ -82,7 +82,7 @@ function zipfTable(keys: number, exponent: number): Float64Array {
     beyond += rank ** -exponent;
   }
   for (let index = 0; index < keys; index++) table[index] = 1 - (table[index] as number) / beyond;
-  if (tables.size >= tablesAtMost) tables.clear();
+  if (tables.size >= maxTables) tables.clear();
   tables.set(name, table);
   return table;
 }

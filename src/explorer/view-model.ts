@@ -20,21 +20,21 @@ import { settledWords } from '../reports/story/sentences.ts';
 import { type Telling, telling } from '../reports/story/story.ts';
 import { messageInWords } from '../reports/story/words.ts';
 import { isSettled } from '../simulator/outcome.ts';
-import { shownComparison } from './comparison.ts';
-import { judgementsOf } from './judgement.ts';
+import { comparisonView } from './comparison.ts';
 import {
   decisionLabel,
-  effectsInWords,
-  entryInWords,
+  describeEffects,
+  describeLogEntry,
+  describeMarks,
   headings,
-  judgementNote,
-  marksInWords,
   sidesOf,
+  statusNote,
 } from './labels.ts';
-import { chartKey, liveStates } from './machine-charts.ts';
+import { activeStates, chartKey } from './machine-charts.ts';
 import { hasFewCuts, type Offer, offersOf, wholeStep } from './offers.ts';
-import { told } from './save.ts';
-import { type ExplorerSession, here, isOnLoadedPath, leftAt } from './session.ts';
+import { evaluateProperties } from './property-status.ts';
+import { toReplay } from './save.ts';
+import { commonPrefixLength, type ExplorerSession, here, isOnLoadedPath } from './session.ts';
 
 /** How many steps of the history are sent before and after the current one. */
 const historyReach = 150;
@@ -42,7 +42,7 @@ const historyReach = 150;
 const storyReach = 120;
 
 /** All data of the page. The page refers to `offers` by their order. */
-export function shownSession(session: ExplorerSession, offers: readonly Offer[]) {
+export function sessionView(session: ExplorerSession, offers: readonly Offer[]) {
   const { instance, path, position, settings, scope } = session;
   const { state } = here(session);
   return {
@@ -56,12 +56,12 @@ export function shownSession(session: ExplorerSession, offers: readonly Offer[])
     settings,
     scope: describeScope(scope),
     ending: endingOf(session),
-    nodes: instance.nodes.map((definition) => shownNode(session, definition)),
+    nodes: instance.nodes.map((definition) => nodeView(session, definition)),
     cuts: state.cuts.length === 0 ? '' : sidesOf(instance, cutLinks(instance, state)),
-    flight: shownFlight(session),
+    flight: messagesInFlight(session),
     offers: groupsOf(session, offers),
     fewCuts: hasFewCuts(session),
-    properties: judgementsOf(session).map((judgement) => ({
+    properties: evaluateProperties(session).map((judgement) => ({
       name: judgement.name,
       kind: judgement.kind,
       description: judgement.description ?? '',
@@ -69,11 +69,11 @@ export function shownSession(session: ExplorerSession, offers: readonly Offer[])
       isViolatedNow: judgement.isViolatedNow,
       exercised: judgement.exercised,
       at: judgement.at,
-      note: judgementNote(judgement),
+      note: statusNote(judgement),
     })),
     history: historyOf(session),
     story: storyOf(session),
-    comparison: shownComparison(session),
+    comparison: comparisonView(session),
   };
 }
 
@@ -86,7 +86,7 @@ function originOf({ loaded, path, position }: ExplorerSession) {
     decisions: decisions.length,
     loopsFrom: header.loopsFrom,
     isOnPath: isOnLoadedPath({ loaded, path, position } as ExplorerSession),
-    leftAt: leftAt(path, loaded.path),
+    leftAt: commonPrefixLength(path, loaded.path),
   };
 }
 
@@ -110,7 +110,7 @@ function endingOf({ instance, path, position }: ExplorerSession) {
   return { kind: 'open', words: 'Not settled: something is still under way.' };
 }
 
-function shownNode(session: ExplorerSession, definition: NodeDefinition) {
+function nodeView(session: ExplorerSession, definition: NodeDefinition) {
   const { instance, path, position } = session;
   const { state } = here(session);
   const { index, id } = definition;
@@ -127,7 +127,7 @@ function shownNode(session: ExplorerSession, definition: NodeDefinition) {
     unreachable,
     writes: writes.length,
     log: log.map((entry, place) => ({
-      words: entryInWords(entry),
+      words: describeLogEntry(entry),
       process: entry.process === id ? '' : entry.process,
       isDurable: place < durable,
     })),
@@ -146,7 +146,7 @@ function processesOf(definition: NodeDefinition, node: NodeState) {
       address,
       state: describeValue(snapshot.value),
       chart: chartKey(machine),
-      live: liveStates(machine, snapshot.value),
+      live: activeStates(machine, snapshot.value),
       isFinal: snapshot.status !== 'active',
       context: isEmpty(snapshot.context) ? '' : JSON.stringify(snapshot.context, undefined, 2),
       timers: timers.map(({ delay, distribution }) => ({
@@ -165,7 +165,7 @@ function isEmpty(context: object): boolean {
   return context === undefined || Object.keys(context).length === 0;
 }
 
-function shownFlight({ instance, path, position }: ExplorerSession) {
+function messagesInFlight({ instance, path, position }: ExplorerSession) {
   const { state } = here({ path, position } as ExplorerSession);
   return state.flight.flat().flatMap((link) =>
     link
@@ -207,7 +207,7 @@ function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
     groups.at(-1)?.offers.push({
       index,
       label: decisionLabel(instance, state, decision, effects),
-      does: doesWords(offer, state),
+      does: describeOffer(offer, state),
       isAhead,
       isRecorded: isAhead && loaded !== undefined && isOnLoadedPath(session),
     });
@@ -216,9 +216,9 @@ function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
 }
 
 /** The effects of an offer in one line; empty for faults whose label is enough. */
-function doesWords({ kind, effects, next }: Offer, before: State): string {
+function describeOffer({ kind, effects, next }: Offer, before: State): string {
   if (kind === 'crashWithin') return '';
-  const words = effectsInWords(effects);
+  const words = describeEffects(effects);
   if (words !== '' || !effects.some(({ type }) => type === 'step')) return words;
   const hasChanged = next.state.nodes.some(
     (node, index) => nodeKey(node) !== nodeKey(before.nodes[index] as NodeState),
@@ -241,7 +241,7 @@ function historyOf(session: ExplorerSession) {
       label: decisionLabel(instance, before, decision, wholeStep(session, step)),
       at: atUs === undefined ? '' : `${Math.round(atUs) / 1000} ms`,
       nature: natureOf(kindOf(decision)),
-      marks: marksInWords(effects),
+      marks: describeMarks(effects),
       beginsCycle:
         (cycle !== undefined && path[step] === cycle) ||
         (loopsFrom !== undefined && step === loopsFrom + 1 && path[step] === loaded?.path[step]),
@@ -250,7 +250,7 @@ function historyOf(session: ExplorerSession) {
 }
 
 function storyOf(session: ExplorerSession): Pick<Telling, 'opening' | 'paragraphs'> {
-  const { opening, paragraphs } = telling(told(session));
+  const { opening, paragraphs } = telling(toReplay(session));
   const shown = paragraphs.slice(-storyReach);
   return {
     // Skips the first sentence, which names the system: the page shows the name already.
@@ -262,5 +262,5 @@ function storyOf(session: ExplorerSession): Pick<Telling, 'opening' | 'paragraph
 /** The offers of a session and its view model. */
 export function present(session: ExplorerSession) {
   const offers = offersOf(session);
-  return { offers, shown: shownSession(session, offers) };
+  return { offers, shown: sessionView(session, offers) };
 }

@@ -16,10 +16,10 @@ const exported: Readonly<Record<string, readonly string[]>> = {
   xstate: Object.keys(xstate),
 };
 
-type Sentence = (groups: readonly string[], source: string, path: string) => string;
+type Explanation = (groups: readonly string[], source: string, path: string) => string;
 
 /** Known error messages of Node, tsx and XState, each with its explanation. */
-const known: readonly (readonly [RegExp, Sentence])[] = [
+const known: readonly (readonly [RegExp, Explanation])[] = [
   [/^Cannot find (?:module|package) '([^'./\\][^']*)'/, ([name = '']) => missingPackage(name)],
   [/^Cannot find module '([^']+)'/, ([file = ''], _, path) => missingFile(file, path)],
   [
@@ -58,12 +58,12 @@ const known: readonly (readonly [RegExp, Sentence])[] = [
 ];
 
 /** Whether this is XState's error for an invalid machine definition. */
-export function isMachineRefused({ message }: Error): boolean {
+export function isInvalidMachineError({ message }: Error): boolean {
   return /^Invalid transition definition|^Child state /.test(message);
 }
 
 /** The message for an error that was thrown while the module was loaded. */
-export function loadingMistake(error: unknown, path: string, source: string): string {
+export function describeLoadError(error: unknown, path: string, source: string): string {
   const message = error instanceof Error ? error.message : String(error);
   for (const [pattern, sentence] of known) {
     const [found, ...groups] = pattern.exec(message) ?? [];
@@ -80,7 +80,7 @@ export function loadingMistake(error: unknown, path: string, source: string): st
 }
 
 /** The hint for a module that does not export `system`. */
-export async function withoutSystem(
+export async function missingSystemHint(
   exports: Readonly<Record<string, unknown>>,
   typed: string,
 ): Promise<string> {

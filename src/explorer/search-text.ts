@@ -4,7 +4,7 @@ import type { FullScope, RunFile } from '../model/index.ts';
 import type { FaultCount } from '../model/system/state.ts';
 
 /** The result for one property. */
-export interface Answer {
+export interface PropertyResult {
   readonly name: string;
   readonly status: 'holds' | 'violated' | 'open';
   /** The verdict, as shown after the name. */
@@ -15,10 +15,13 @@ export interface Answer {
 }
 
 /** The decided properties. `position` is the number of steps before the search. */
-export function answersOf({ properties }: CheckResult, position: number): readonly Answer[] {
+export function propertyResults(
+  { properties }: CheckResult,
+  position: number,
+): readonly PropertyResult[] {
   return properties
     .filter((one) => !isLeftOpen(one))
-    .map((property) => answerOf(property, position));
+    .map((property) => propertyResult(property, position));
 }
 
 function isLeftOpen({ verdict, reason }: CheckedProperty): boolean {
@@ -48,7 +51,7 @@ export function notesOf(result: CheckResult): readonly string[] {
   ];
 }
 
-function answerOf(property: CheckedProperty, position: number): Answer {
+function propertyResult(property: CheckedProperty, position: number): PropertyResult {
   const { name, kind, verdict, counterexample, reason, exercised } = property;
   const run =
     counterexample !== undefined && 'header' in counterexample ? counterexample : undefined;
@@ -64,7 +67,7 @@ function answerOf(property: CheckedProperty, position: number): Answer {
   }
   if (kind === 'reachable')
     return verdict === 'holds'
-      ? { ...common, status: 'holds', word: 'can be reached', note: wayWords(run, position) }
+      ? { ...common, status: 'holds', word: 'can be reached', note: describePath(run, position) }
       : {
           ...common,
           status: 'violated',
@@ -81,9 +84,9 @@ function violation(
   kind: CheckedProperty['kind'],
   run: RunFile | undefined,
   position: number,
-): Pick<Answer, 'word' | 'note'> {
+): Pick<PropertyResult, 'word' | 'note'> {
   const steps = stepsOf(run, position);
-  const way = wayWords(run, position);
+  const way = describePath(run, position);
   if (kind === 'alwaysPossible')
     return steps === 0
       ? { word: 'violated here', note: 'from this state its goal can no longer be reached' }
@@ -106,21 +109,21 @@ function stepsOf(run: RunFile | undefined, position: number): number {
   return (run?.decisions.length ?? position) - position;
 }
 
-function wayWords(run: RunFile | undefined, position: number): string {
+function describePath(run: RunFile | undefined, position: number): string {
   const steps = stepsOf(run, position);
   if (steps === 0) return 'no further step is needed';
   return steps === 1 ? 'one more step leads there' : `${steps} more steps lead there`;
 }
 
 /** The overall result. `isAhead`: whether the counterexample was appended to the path. */
-export function resultWords(result: CheckResult, position: number, isAhead: boolean): string {
+export function describeResult(result: CheckResult, position: number, isAhead: boolean): string {
   const states = `${grouped(result.distinct)} ${result.distinct === 1 ? 'state' : 'states'}`;
   const worst = nearestViolation(result);
   const asked = result.properties.length;
   if (worst !== undefined) {
     const run = worst.counterexample as RunFile;
     if (stepsOf(run, position) === 0) return `${worst.name} is violated here.`;
-    const way = `${worst.name} can be violated: ${wayWords(run, position)}.`;
+    const way = `${worst.name} can be violated: ${describePath(run, position)}.`;
     return isAhead ? `${way} Forward ▶ goes that way.` : way;
   }
   if (asked === 0) return 'Nothing was asked: no property is claimed after this path.';
@@ -142,13 +145,13 @@ function lengthOf({ counterexample }: CheckedProperty): number {
   return (counterexample as RunFile).decisions.length;
 }
 
-export function progressWords({ distinct, depth }: Progress): string {
+export function describeProgress({ distinct, depth }: Progress): string {
   const steps = Math.max(0, depth - 1);
   return `${grouped(distinct)} states, up to ${steps} ${steps === 1 ? 'step' : 'steps'} from here`;
 }
 
 /** The remaining fault budget of the search: `1 more restart, no more crashes, loss`. */
-export function remainingWords(scope: FullScope, faults: FaultCount): string {
+export function describeFaultBudget(scope: FullScope, faults: FaultCount): string {
   const left = (Object.keys(names) as (keyof FaultCount)[]).flatMap((name) => {
     const [one, many] = names[name];
     // The page offers crashes and partitions, so it says when the search excludes them.

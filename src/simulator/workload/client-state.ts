@@ -7,10 +7,10 @@ import type { Retries } from '../../model/situation/loops.ts';
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
 import type { ArrivalTimes } from './arrivals.ts';
 import type { Fifo } from './fifo.ts';
-import type { DrawnOperation } from './mixing.ts';
+import type { DrawnOperation } from './operation-mix.ts';
 
 /** An operation that is queued at its client. */
-export interface Asking {
+export interface QueuedOperation {
   readonly operation: EventObject;
   /** Undefined if no user waits for the result. */
   readonly call: OpenCall | undefined;
@@ -24,7 +24,7 @@ export interface Asking {
 export interface OpenCall {
   readonly name: string;
   readonly operation: EventObject;
-  readonly line: Line;
+  readonly line: ClientQueue;
   readonly user: User | undefined;
   readonly retries: Retries | undefined;
   readonly owner: string;
@@ -33,11 +33,11 @@ export interface OpenCall {
 }
 
 /** The queue of a client: operations that have arrived and have not started. */
-export interface Line {
+export interface ClientQueue {
   readonly process: Address;
   readonly node: number;
   readonly position: number;
-  readonly waiting: Fifo<Asking>;
+  readonly waiting: Fifo<QueuedOperation>;
   /** Operations that have arrived so far, without retries. */
   arrived: number;
   /** Users whose operations have no name: only the state of the client's machine shows that one has ended. */
@@ -47,7 +47,7 @@ export interface Line {
 export interface Source {
   readonly loop: ClientLoop;
   readonly owner: string;
-  readonly line: Line;
+  readonly line: ClientQueue;
   /** Operations still to come; infinite if the loop sets no limit. */
   left: number;
 }
@@ -68,7 +68,7 @@ export interface Stream extends Source {
 /** Listed operations that have their own arrival times. */
 export interface Listed {
   readonly kind: 'listed';
-  readonly line: Line;
+  readonly line: ClientQueue;
   readonly operations: readonly PlannedOperation[];
   next: number;
 }

@@ -3,7 +3,7 @@ import type { Command, CommanderError } from 'commander';
 import { suggestion } from '../index.ts';
 
 /** The required first argument of each command. */
-const needed: Readonly<Record<string, string>> = {
+const requiredArguments: Readonly<Record<string, string>> = {
   run: 'a SYSTEM: a built-in name, or the path of a module or workflow file',
   explore: 'a SYSTEM or a run FILE',
   replay: 'a run FILE, or - for standard input',
@@ -20,7 +20,7 @@ const byFaults =
 const byLatency = 'latencies decide when the timers of a run fire; `check` has --timing';
 
 /** Hints for options that belong to other commands. */
-const instead: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const alternatives: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   check: {
     ...{ '--seed': byScope, '--runs': byScope, '--scenario': byScope },
     ...{ '--faults': byScope, '--crash': byScope, '--for': byScope },
@@ -32,7 +32,7 @@ const instead: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 };
 
-export function callMistake(
+export function usageError(
   error: CommanderError,
   program: Command,
   argv: readonly string[],
@@ -47,7 +47,7 @@ export function callMistake(
     .replaceAll('\n', ' ')
     .trim();
   const option = /^unknown option '([^']+)'/.exec(message)?.[1] ?? '';
-  const why = instead[typed]?.[option];
+  const why = alternatives[typed]?.[option];
   if (why !== undefined) return `\`${typed}\` has no ${option}: ${why}`;
   switch (error.code) {
     case 'commander.help':
@@ -55,7 +55,7 @@ export function callMistake(
     case 'commander.unknownCommand':
       return `there is no command "${typed}"${suggestion(typed, commands)}`;
     case 'commander.missingArgument':
-      return `\`${typed}\` needs ${needed[typed] ?? needed.run}; \`${calledAs} ${command}--help\` shows examples`;
+      return `\`${typed}\` needs ${requiredArguments[typed] ?? requiredArguments.run}; \`${calledAs} ${command}--help\` shows examples`;
     case 'commander.excessArguments':
       return `\`${typed}\` takes one SYSTEM or FILE and was given more; options come with two dashes, as in --json`;
     case 'commander.optionMissingArgument':

@@ -7,13 +7,13 @@ import { actions } from './actions.ts';
 import { comparisonOf } from './comparison.ts';
 import { Finding } from './finding.ts';
 import { stateNames } from './machine-charts.ts';
-import { savedText, told } from './save.ts';
+import { toReplay, toRunFileText } from './save.ts';
 import type { Searcher } from './search.ts';
 import type { ExplorerSession } from './session.ts';
-import { present } from './shown.ts';
+import { present } from './view-model.ts';
 
 /** A rejected request, with its HTTP status. */
-export class Refusal extends Error {
+export class RequestError extends Error {
   readonly status: number;
   constructor(status: number, sentence: string) {
     super(sentence);
@@ -24,7 +24,7 @@ export class Refusal extends Error {
 /** The diagram shows at most this many of the last steps. */
 const diagramRows = 300;
 
-export class Conversation {
+export class SessionController {
   #session: ExplorerSession;
   #presented: ReturnType<typeof present>;
   #version = 0;
@@ -42,9 +42,9 @@ export class Conversation {
     return this.#session;
   }
 
-  /** Everything that the page shows. `said` is the message about the last action. */
-  state(said = '') {
-    return { ...this.#presented.shown, ...this.finding(), said };
+  /** Everything that the page shows. `message` is the message about the last action. */
+  state(message = '') {
+    return { ...this.#presented.shown, ...this.finding(), message };
   }
 
   /** The state of the search, if any, and the version of the session. */
@@ -53,33 +53,42 @@ export class Conversation {
     return { version: this.#version, canSearch, finding: this.#finding?.shown() };
   }
 
-  /** Executes an action of the page. Throws a {@link Refusal}. */
-  act(name: string, body: Readonly<Record<string, unknown>>): ReturnType<Conversation['state']> {
+  /** Executes an action of the page. Throws a {@link RequestError}. */
+  act(
+    name: string,
+    body: Readonly<Record<string, unknown>>,
+  ): ReturnType<SessionController['state']> {
     const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
     const search = Object.hasOwn(this.#searching, name) ? this.#searching[name] : undefined;
     if (action === undefined && search === undefined)
-      throw new Refusal(404, `there is no action /${name} here`);
+      throw new RequestError(404, `there is no action /${name} here`);
     // With two windows on one session, the stale one must not choose from outdated offers.
     if (body.version !== this.#version)
-      throw new Refusal(409, 'the session has moved on in another window; this page shows it now');
+      throw new RequestError(
+        409,
+        'the session has moved on in another window; this page shows it now',
+      );
     try {
       if (search !== undefined) return search(body);
       const done = action?.(this.#session, this.#presented.offers, body);
-      return this.become(done?.session ?? this.#session, done?.said);
+      return this.setSession(done?.session ?? this.#session, done?.message);
     } catch (error) {
-      if (isUserMistake(error)) throw new Refusal(400, error.message);
+      if (isUserMistake(error)) throw new RequestError(400, error.message);
       throw error;
     }
   }
 
   readonly #searching: Readonly<
-    Record<string, (body: Readonly<Record<string, unknown>>) => ReturnType<Conversation['state']>>
+    Record<
+      string,
+      (body: Readonly<Record<string, unknown>>) => ReturnType<SessionController['state']>
+    >
   > = {
     find: ({ property }) => {
       const { properties } = this.#session.instance;
       if (property !== undefined && !properties.some(({ name }) => name === property))
-        throw new Refusal(400, `there is no property ${JSON.stringify(property)}`);
-      if (this.#searcher === undefined) throw new Refusal(400, 'this page cannot search');
+        throw new RequestError(400, `there is no property ${JSON.stringify(property)}`);
+      if (this.#searcher === undefined) throw new RequestError(400, 'this page cannot search');
       this.#finding?.stop();
       const finding: Finding = new Finding(
         this.#session,
@@ -97,8 +106,8 @@ export class Conversation {
     },
     show: ({ property }) => {
       const session = this.#finding?.leadingTo(property);
-      if (session === undefined) throw new Refusal(400, 'nothing was searched for yet');
-      return this.become({ ...session, settings: this.#session.settings });
+      if (session === undefined) throw new RequestError(400, 'nothing was searched for yet');
+      return this.setSession({ ...session, settings: this.#session.settings });
     },
   };
 
@@ -106,7 +115,7 @@ export class Conversation {
   #found({ path, position }: ExplorerSession, next: ExplorerSession | undefined): boolean {
     const now = this.#session;
     if (next === undefined || now.path !== path || now.position !== position) return false;
-    this.become({ ...next, settings: now.settings });
+    this.setSession({ ...next, settings: now.settings });
     return true;
   }
 
@@ -116,16 +125,16 @@ export class Conversation {
   }
 
   /** Replaces the session. */
-  become(session: ExplorerSession, said?: string): ReturnType<Conversation['state']> {
+  setSession(session: ExplorerSession, message?: string): ReturnType<SessionController['state']> {
     this.#presented = present(session);
     this.#session = session;
     this.#version += 1;
-    return this.state(said);
+    return this.state(message);
   }
 
   /** The diagram of the path. Its colours are fixed, so that a state keeps its own while the path grows. */
   diagram(): string {
-    return spaceTimeSvg(told(this.#session), { rows: diagramRows, hues: this.#hues() });
+    return spaceTimeSvg(toReplay(this.#session), { rows: diagramRows, hues: this.#hues() });
   }
 
   /** The vertical position of each step in the diagram. */
@@ -133,7 +142,7 @@ export class Conversation {
     const { path } = this.#session;
     // The initial state has no decision.
     const steps = path.flatMap(({ entry }, step) => (entry === undefined ? [] : [step]));
-    const places = momentPlaces(told(this.#session), { rows: diagramRows });
+    const places = momentPlaces(toReplay(this.#session), { rows: diagramRows });
     return places.map(({ y, decisions }) => ({ y, step: steps[decisions - 1] ?? 0 }));
   }
 
@@ -146,10 +155,10 @@ export class Conversation {
   /** The diagrams of the whole path and of the run beside it. */
   compared(which: 'here' | 'there'): string {
     const { other, path } = this.#session;
-    if (other === undefined) throw new Refusal(404, 'there is no other run beside this one');
+    if (other === undefined) throw new RequestError(404, 'there is no other run beside this one');
     if (this.#pair?.path !== path || this.#pair.other !== other) {
       const { same } = comparisonOf(this.#session, other.session);
-      const whole = (one: ExplorerSession) => told({ ...one, position: one.path.length - 1 });
+      const whole = (one: ExplorerSession) => toReplay({ ...one, position: one.path.length - 1 });
       const [here, there] = spaceTimePair([whole(this.#session), whole(other.session)], same, {
         ...{ rows: diagramRows, hues: this.#hues() },
         titles: ['This run', other.name],
@@ -167,6 +176,6 @@ export class Conversation {
   runFile(): { readonly name: string; readonly text: string } {
     const { instance, position } = this.#session;
     const name = `${instance.system.name.replaceAll(/[^\w.-]+/g, '-')}-${position}.jsonl`;
-    return { name, text: savedText(this.#session) };
+    return { name, text: toRunFileText(this.#session) };
   }
 }

@@ -18,7 +18,7 @@ export async function assertFolder(folder: string, place: Place): Promise<void> 
 }
 
 /** Writes NAME-1.jsonl, or under the next number that is free, and returns the path. */
-export async function keepRunFile(
+export async function writeNewRunFile(
   folder: string,
   name: string,
   file: RunFile,

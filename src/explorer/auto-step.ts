@@ -3,31 +3,31 @@ import seedrandom from 'seedrandom';
 import { stateDigest } from '../model/index.ts';
 import { isFault, natureOf } from '../model/relation/kinds.ts';
 import { type Offer, offersOf } from './offers.ts';
-import { applied, type ExplorerSession, withSettings } from './session.ts';
+import { applyDecision, type ExplorerSession, withSettings } from './session.ts';
 
 /** Why an automatic run stopped. */
 export type Stop = 'nothing left' | 'seen before' | 'bound';
 
-export interface RunOn {
+export interface AutoStepResult {
   readonly session: ExplorerSession;
   readonly steps: number;
   readonly stop: Stop;
 }
 
-const stepsMax = 200;
+const maxSteps = 200;
 
 /**
  * Repeatedly takes the first non-fault decision that leads to a state not yet on the path. Without that condition,
  * an unanswered retransmission would repeat forever.
  */
-export function ranOn(session: ExplorerSession, bound: number = stepsMax): RunOn {
+export function autoStep(session: ExplorerSession, bound: number = maxSteps): AutoStepResult {
   const { instance, path, position, settings } = session;
   const seen = new Set(
     path.slice(0, position + 1).map(({ state }) => stateDigest(instance, state)),
   );
   let current = withSettings(session, { faults: false });
   let steps = 0;
-  const stopped = (stop: Stop): RunOn => ({
+  const stopped = (stop: Stop): AutoStepResult => ({
     session: { ...current, settings },
     steps,
     stop,
@@ -38,7 +38,7 @@ export function ranOn(session: ExplorerSession, bound: number = stepsMax): RunOn
     const next = offers.find(({ next: { state } }) => !seen.has(stateDigest(instance, state)));
     if (next === undefined) return stopped('seen before');
     seen.add(stateDigest(instance, next.next.state));
-    current = applied(current, next.decision);
+    current = applyDecision(current, next.decision);
   }
   return stopped('bound');
 }

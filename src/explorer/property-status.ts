@@ -13,7 +13,7 @@ import type { ExplorerSession, Visit } from './session.ts';
  */
 export type Status = 'holds' | 'violated' | 'open' | 'not claimed';
 
-export interface Judgement {
+export interface PropertyStatus {
   readonly name: string;
   readonly kind: Property['kind'];
   readonly description: string | undefined;
@@ -30,16 +30,16 @@ export interface Judgement {
 }
 
 /** Evaluates each property on the path up to the current state. */
-export function judgementsOf(session: ExplorerSession): readonly Judgement[] {
+export function evaluateProperties(session: ExplorerSession): readonly PropertyStatus[] {
   const { instance, path, position, loaded, settings } = session;
   const walked = path.slice(0, position + 1);
-  const judged = judgedStates(instance, walked);
+  const judged = statesToEvaluate(instance, walked);
   const named = loaded?.file.header.property;
   const isClaimedHere = claimsOn(instance, walked, settings.timing);
-  return instance.properties.map((property): Judgement => {
+  return instance.properties.map((property): PropertyStatus => {
     const { name, kind, description, claimedUnder } = property;
     const at = judged.flatMap(({ index, before, after }) =>
-      isBroken(property, before, after) ? [index] : [],
+      isViolated(property, before, after) ? [index] : [],
     );
     const last = judged.at(-1);
     const goal = last === undefined ? undefined : goalOf(property, last.after);
@@ -73,22 +73,22 @@ export function judgementsOf(session: ExplorerSession): readonly Judgement[] {
   });
 }
 
-interface Judged {
+interface EvaluatedStep {
   readonly index: number;
   readonly before: View | undefined;
   readonly after: View;
 }
 
 /** The states to evaluate. A state with a pending immediate choice is in the middle of a step. */
-function judgedStates(instance: Instance, walked: readonly Visit[]): readonly Judged[] {
-  const judged: Judged[] = [];
+function statesToEvaluate(instance: Instance, walked: readonly Visit[]): readonly EvaluatedStep[] {
+  const judged: EvaluatedStep[] = [];
   for (const [index, { state }] of walked.entries())
     if (openImmediateChoices(instance, state).length === 0)
       judged.push({ index, before: judged.at(-1)?.after, after: viewOf(instance, state) });
   return judged;
 }
 
-function isBroken(property: Property, before: View | undefined, after: View): boolean {
+function isViolated(property: Property, before: View | undefined, after: View): boolean {
   if (property.kind === 'invariant') return !property.holds(after);
   if (property.kind === 'linearizable') return property.judge(after).verdict === 'violated';
   if (property.kind === 'transition')
