@@ -7,7 +7,7 @@ import { lastIndex, lastPosition } from '../../src/protocols/logs/raft/core/log.
 import { majorityIndex } from '../../src/protocols/logs/raft/core/replication.ts';
 import {
   base,
-  type Seen,
+  type RuleArgs,
   type ServerInput,
   senderOf,
 } from '../../src/protocols/logs/raft/core/state.ts';
@@ -19,7 +19,7 @@ const noCrash = { crashes: 0 };
 const oneCrash = { crashes: 1 };
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];
-const guards = (rules: Readonly<Record<string, (seen: Seen) => boolean>>) =>
+const guards = (rules: Readonly<Record<string, (seen: RuleArgs) => boolean>>) =>
   ({ provide: { server: { guards: rules } as Rules } }) as const;
 const actions = (rules: object) => ({ provide: { server: { actions: rules } as Rules } }) as const;
 const nothing = base.assign({});
@@ -226,7 +226,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         server: {
           guards: {
-            isOnMajority: ({ context }: Seen) =>
+            isOnMajority: ({ context }: RuleArgs) =>
               Math.max(context.saved, ...Object.values(context.match)) > context.commit,
             isOfOwnTerm: () => true,
           },

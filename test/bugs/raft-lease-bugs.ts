@@ -1,7 +1,7 @@
 /** Mistakes in Raft's leases, each a small change of one rule, with the faults under which its clients see it. */
 import type { AnyStateMachine } from 'xstate';
 import type { RunOptions, Variation } from '../../src/index.ts';
-import type { Seen, ServerInput } from '../../src/protocols/logs/raft/core/state.ts';
+import type { RuleArgs, ServerInput } from '../../src/protocols/logs/raft/core/state.ts';
 import { renewedAt } from '../../src/protocols/logs/raft/store/leases.ts';
 
 export interface LeaseBug {
@@ -17,7 +17,7 @@ type Rules = Parameters<AnyStateMachine['provide']>[0];
 const guards = (rules: object): Variation => ({ provide: { server: { guards: rules } as Rules } });
 
 /** The reading of the clock that comes with every event. */
-const now = ({ event }: Seen): number => (event as unknown as { readonly now: number }).now;
+const now = ({ event }: RuleArgs): number => (event as unknown as { readonly now: number }).now;
 
 const get = { type: 'GET', key: 'k1' } as const;
 /** c2 is not heard by s1 and turns to the next servers; c1 reads at s1 all the while. */
@@ -47,7 +47,7 @@ export const leaseBugs: readonly LeaseBug[] = [
     mutation: 'The lease is not shortened by the bound of the drift of clocks.',
     source: 'dissertation 6.4.1',
     variation: guards({
-      holdsLease: (seen: Seen) => now(seen) < (renewedAt(seen.context) ?? 0) + 150,
+      holdsLease: (seen: RuleArgs) => now(seen) < (renewedAt(seen.context) ?? 0) + 150,
     }),
     run: { scenario: 'slow-leader' },
   },
@@ -56,7 +56,7 @@ export const leaseBugs: readonly LeaseBug[] = [
     mutation: 'Whatever one server answers renews the lease.',
     source: 'own: of five servers two are no majority',
     variation: guards({
-      holdsLease: (seen: Seen) =>
+      holdsLease: (seen: RuleArgs) =>
         now(seen) <
         Math.max(0, ...Object.values(seen.context.renewed ?? {})) + seen.context.leaseMs,
     }),

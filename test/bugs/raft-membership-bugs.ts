@@ -9,7 +9,7 @@ import { majorityIndex, messageFor } from '../../src/protocols/logs/raft/core/re
 import {
   base,
   configurationOf,
-  type Seen,
+  type RuleArgs,
   type ServerContext,
 } from '../../src/protocols/logs/raft/core/state.ts';
 import {
@@ -21,8 +21,10 @@ import type { Voters } from '../../src/protocols/logs/raft/messages.ts';
 import { type Config, type PlantedBug, withActions, withState } from './planted-bug.ts';
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];
-const rules = (guards: Readonly<Record<string, (seen: Seen) => boolean>>, actions: object = {}) =>
-  ({ provide: { server: { guards, actions } as Rules } }) as const;
+const rules = (
+  guards: Readonly<Record<string, (seen: RuleArgs) => boolean>>,
+  actions: object = {},
+) => ({ provide: { server: { guards, actions } as Rules } }) as const;
 const without = (...removed: readonly string[]) => ({
   patch: {
     server: (config: Config) =>

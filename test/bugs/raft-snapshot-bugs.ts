@@ -1,18 +1,20 @@
 /** Mistakes in Raft's log compaction: those of the bug lists of implementations, and own ones. */
 import type { AnyStateMachine } from 'xstate';
 import { write } from '../../src/index.ts';
-import { beginning, conflictAt, termAt, upTo } from '../../src/protocols/logs/raft/core/log.ts';
+import { conflictAt, snapshotIndex, termAt, upTo } from '../../src/protocols/logs/raft/core/log.ts';
 import {
   base,
-  type Seen,
+  type RuleArgs,
   type ServerInput,
   senderOf,
 } from '../../src/protocols/logs/raft/core/state.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];
-const rules = (guards: Readonly<Record<string, (seen: Seen) => boolean>>, actions: object = {}) =>
-  ({ provide: { server: { guards, actions } as Rules } }) as const;
+const rules = (
+  guards: Readonly<Record<string, (seen: RuleArgs) => boolean>>,
+  actions: object = {},
+) => ({ provide: { server: { guards, actions } as Rules } }) as const;
 
 const noCrash = { crashes: 0 };
 /** s3 lacks an entry that s1 and s2 have; it is sent once as it is and once as a snapshot. */
@@ -30,7 +32,7 @@ const oneLeader = { servers: 3, snapshotEvery: 1, terms: 1, standing: 's1', comm
 const deleteConflict = base.enqueueActions(({ context, event, enqueue }) => {
   if (event.type !== 'AppendEntries') return;
   const { previous, round } = event;
-  const after = Math.max(beginning(context.log), previous.index - 1);
+  const after = Math.max(snapshotIndex(context.log), previous.index - 1);
   const conflict = conflictAt(context.log, previous.index);
   enqueue.assign({ log: upTo(context.log, after) });
   enqueue.emit(write({ record: 'entries' as const, after, entries: [] }, 'forced'));

@@ -6,7 +6,7 @@ import { type AnyStateMachine, assign } from 'xstate';
 import { constant, type RunOptions, type Variation } from '../../src/index.ts';
 import type { ServerContext as Server } from '../../src/protocols/logs/multi-paxos/server-state.ts';
 import { withVotes } from '../../src/protocols/logs/multi-paxos/slots.ts';
-import { base, type Seen, type ServerInput } from '../../src/protocols/logs/raft/core/state.ts';
+import { base, type RuleArgs, type ServerInput } from '../../src/protocols/logs/raft/core/state.ts';
 
 export type Promised =
   | 'log agreement'
@@ -61,7 +61,7 @@ export const brokenRaft: readonly Broken[] = [
     promised: 'log agreement',
     mutation: 'A leader commits what its own disk has.',
     variation: rules(
-      { isOnMajority: ({ context }: Seen) => context.saved > context.commit },
+      { isOnMajority: ({ context }: RuleArgs) => context.saved > context.commit },
       { advanceCommit: base.assign(({ context }) => ({ commit: context.saved })) },
     ),
     parameters: { ...inTurn, clients: 2 },

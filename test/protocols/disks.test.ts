@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ServerRecord as SlotRecord } from '../../src/protocols/logs/multi-paxos/messages.ts';
 import { recoveredServer, withVotes } from '../../src/protocols/logs/multi-paxos/slots.ts';
-import { laidOver, lastIndex, upTo } from '../../src/protocols/logs/raft/core/log.ts';
+import { lastIndex, upTo, withEntries } from '../../src/protocols/logs/raft/core/log.ts';
 import { recovered } from '../../src/protocols/logs/raft/core/persistence.ts';
 import type { Entry, ServerRecord } from '../../src/protocols/logs/raft/messages.ts';
 
@@ -45,7 +45,7 @@ test('Raft: entries lie over what they replace, and what was behind them is gone
         const after = Math.max(0, lastIndex(log) - back);
         const entries = terms.map((term): Entry => ({ type: 'no-op', term }));
         records.push({ record: 'entries', after, entries });
-        log = laidOver(upTo(log, after), after, entries) as readonly Entry[];
+        log = withEntries(upTo(log, after), after, entries) as readonly Entry[];
       }
       const first = { term: 0, votedFor: null, log: [] };
       expect(recovered(records, first)).toEqual({ ...first, log });

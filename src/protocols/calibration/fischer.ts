@@ -73,7 +73,7 @@ const thread = setup({
 const tickMs = 10;
 
 /** A thread asks, and leaves, whenever it likes. */
-const whenever = exponential(100);
+const thinkTime = exponential(100);
 
 export const fischer = defineSystem({
   name: 'calibration/fischer',
@@ -91,8 +91,8 @@ export const fischer = defineSystem({
         input: { name },
         delays: { write: uniform(0, write * tickMs), wait: constant(wait * tickMs) },
         choices: [
-          { event: { type: 'ASK' }, after: whenever },
-          { event: { type: 'LEAVE' }, after: whenever },
+          { event: { type: 'ASK' }, after: thinkTime },
+          { event: { type: 'LEAVE' }, after: thinkTime },
         ],
       });
     const names = Array.from({ length: threads }, (_, index) => `t${index + 1}`);

@@ -62,7 +62,7 @@ function quorums(acceptors: number): readonly (readonly number[])[] {
  * reports no vote allows any value, in one way; else each of its reports of the highest vote allows
  * the value of that vote.
  */
-function waysToPropose(
+function proposalOptions(
   promises: readonly (Vote | null)[],
   value: number,
   majorities: readonly (readonly number[])[],
@@ -88,7 +88,7 @@ function* leaderSteps(state: State, { acceptors, values, witnesses }: Values) {
       yield { label: `1a(${b})`, state: { ...state, prepares: state.prepares.with(b, true) } };
     if (state.proposals[b] !== none) continue;
     for (const v of range(values)) {
-      const ways = waysToPropose(state.promises[b] ?? [], v, majorities);
+      const ways = proposalOptions(state.promises[b] ?? [], v, majorities);
       for (let way = 0; way < (witnesses ? ways : Math.min(ways, 1)); way++)
         yield {
           label: `2a(${b}, ${v})`,

@@ -143,7 +143,7 @@ export const waits = (process: ProcessView): process is LiveProcess =>
 export const nobodyWaits = ({ all }: CommitView): boolean => !all.some(waits);
 
 /** The repairs that a non-blocking protocol does not need. */
-export const repairs = ({ type }: { readonly type: string }): boolean =>
+export const isRepair = ({ type }: { readonly type: string }): boolean =>
   type === 'restart' || type === 'mend';
 
 /** A decision needs no failed process to come back; two-phase commit does not have this. */
@@ -153,7 +153,7 @@ export const nonBlocking = alwaysPossible<CommitView>(
   {
     description:
       'A decision is always possible for every participant that is up, though nothing is repaired.',
-    without: repairs,
+    without: isRepair,
   },
 );
 

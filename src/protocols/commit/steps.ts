@@ -9,18 +9,18 @@ import type { Decision } from './properties.ts';
 import { senderOf, type VoteCount } from './votes.ts';
 
 /** Any event, as far as these look. */
-interface Said {
+interface AnyEvent {
   readonly type: string;
   readonly from?: Address;
   readonly yes?: boolean;
 }
 
-type Told = { readonly type: 'COMMIT' } | { readonly type: 'ABORT' };
+type DecisionMessage = { readonly type: 'COMMIT' } | { readonly type: 'ABORT' };
 type Decided = { readonly record: 'commit' } | { readonly record: 'abort' };
 
 /** How every site decides: it forces the decision, then marks it, and answers inquiries. */
-function decisionActions<TContext extends MachineContext, TEvent extends Said>() {
-  const step = emit<TContext, TEvent, undefined, TEvent, Effect<Told, Decided>>;
+function decisionActions<TContext extends MachineContext, TEvent extends AnyEvent>() {
+  const step = emit<TContext, TEvent, undefined, TEvent, Effect<DecisionMessage, Decided>>;
   return {
     forceCommit: step(write({ record: 'commit' }, 'forced')),
     forceAbort: step(write({ record: 'abort' }, 'forced')),
@@ -36,7 +36,7 @@ type Prepared = { readonly record: 'prepared' };
 
 export function participantActions<
   TContext extends MachineContext & { readonly coordinator: Address },
-  TEvent extends Said,
+  TEvent extends AnyEvent,
 >() {
   const step = emit<TContext, TEvent, undefined, TEvent, Effect<Vote, Prepared>>;
   return {
@@ -54,14 +54,14 @@ export function participantActions<
 
 export function coordinatorActions<
   TContext extends MachineContext & VoteCount,
-  TEvent extends Said,
+  TEvent extends AnyEvent,
 >() {
   const step = emit<
     TContext,
     TEvent,
     undefined,
     TEvent,
-    Effect<Told | { readonly type: 'PREPARE' }, never>
+    Effect<DecisionMessage | { readonly type: 'PREPARE' }, never>
   >;
   return {
     ...decisionActions<TContext, TEvent>(),
@@ -94,7 +94,7 @@ export const participantGuards = {
 
 interface Asked {
   readonly context: VoteCount;
-  readonly event: Said;
+  readonly event: AnyEvent;
 }
 
 export const coordinatorGuards = {

@@ -3,23 +3,26 @@
  * differ: servers answer a number that they know with what they answered before, and execute nothing.
  */
 /** What such a process has on its disk: the number of a life, forced before anything is sent in it. */
-export type LifeRecord = number;
+export type IncarnationRecord = number;
 
 /** The number of the life that begins with a restart. The first life writes nothing, since none is before it. */
-export function nextLife(records: readonly LifeRecord[]): number {
+export function nextIncarnation(records: readonly IncarnationRecord[]): number {
   return (records.at(-1) ?? 1) + 1;
 }
 
 /** What a client begins with at first, and after each crash. */
-export const livesOf = <Input extends object>(input: Input) => ({
+export const withIncarnations = <Input extends object>(input: Input) => ({
   input,
-  recover: (records: readonly LifeRecord[]) => ({ ...input, life: nextLife(records) }),
+  recover: (records: readonly IncarnationRecord[]) => ({
+    ...input,
+    life: nextIncarnation(records),
+  }),
 });
 
 /** More requests than a client makes in one life. */
-const serialsOfALife = 1_000_000_000;
+const serialsPerIncarnation = 1_000_000_000;
 
 /** The number before the first request of a life, for clients whose requests are identified by one number alone. */
 export function serialBefore(life: number): number {
-  return (life - 1) * serialsOfALife;
+  return (life - 1) * serialsPerIncarnation;
 }

@@ -121,12 +121,12 @@ export const logAgreement = invariant<ReplicatedLogView>(
   },
 );
 
-const lackNothing = inAllLogs((all, place) => all.every((log) => log[place] !== missing));
+const haveNoGaps = inAllLogs((all, place) => all.every((log) => log[place] !== missing));
 
 /** Prefix: a process applies an index only after all below it. */
 export const logPrefix = invariant<ReplicatedLogView>(
   'log prefix',
-  ({ observed }) => lackNothing(observed.applied),
+  ({ observed }) => haveNoGaps(observed.applied),
   {
     description: 'A process applies an index only when it has applied, or installed, all below.',
     premise: someApplied,

@@ -10,10 +10,10 @@ import {
   reachedByQuorum,
   votersUpTo,
 } from '../../../src/protocols/logs/raft/membership/configuration.ts';
-import { ordersFrom } from '../../../src/protocols/logs/raft/membership/parse-orders.ts';
+import { parseOrders } from '../../../src/protocols/logs/raft/membership/parse-orders.ts';
 import type { Entry, Voters } from '../../../src/protocols/logs/raft/messages.ts';
 import type { LiveServer, Observed } from '../../../src/protocols/logs/raft/observer.ts';
-import { initialDisks } from '../../../src/protocols/logs/raft/parse-parameters.ts';
+import { parseLogs } from '../../../src/protocols/logs/raft/parse-parameters.ts';
 import { bugs, largeBugs } from '../../bugs/raft-membership-bugs.ts';
 
 const noOp: Entry = { term: 1, type: 'no-op' };
@@ -147,7 +147,7 @@ describe('orders', () => {
     ['+s1,s2', 'names 2 servers'],
     ['=s1,s1', 'names a server twice'],
   ])('%s is a mistake', (text, why) => {
-    expect(() => ordersFrom(text, first)).toThrow(why);
+    expect(() => parseOrders(text, first)).toThrow(why);
   });
   test('that make no sense are refused, and those that are done already answered', () => {
     const { end, outcome, marks, leaders } = told('leadership-transfer', undefined, {
@@ -158,9 +158,9 @@ describe('orders', () => {
     expect(end.all.find(({ address }) => address === 'a1')?.in('idle')).toBe(true);
   });
   test('may begin in the logs', () => {
-    const [disk] = initialDisks('1.1=s1/s1,s2 -', 2);
+    const [disk] = parseLogs('1.1=s1/s1,s2 -', 2);
     expect(disk?.log).toEqual([noOp, configuration(['s1'], ['s1', 's2'])]);
-    expect(() => initialDisks('1=s7 -', 2)).toThrow('"s7", and there is no such server');
+    expect(() => parseLogs('1=s7 -', 2)).toThrow('"s7", and there is no such server');
     const asked = (system: unknown, parameters: object) => () =>
       run(system as AnySystem, { seed: 1, parameters: parameters as Record<string, string> });
     expect(asked(raft, { logs: '1=s1 - -' })).toThrow('ask raft-members');

@@ -4,7 +4,7 @@ import type { Process } from '../../../src/index.ts';
 import { createStepper, type LocalStep } from '../../../src/model/machine/local-step.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { raft } from '../../../src/protocols/index.ts';
-import { afterConflict, conflictAt } from '../../../src/protocols/logs/raft/core/log.ts';
+import { conflictAt, nextIndexAfterConflict } from '../../../src/protocols/logs/raft/core/log.ts';
 import { recordsOf, recovered } from '../../../src/protocols/logs/raft/core/persistence.ts';
 import type { Entry } from '../../../src/protocols/logs/raft/messages.ts';
 import { durableLog } from '../../../src/protocols/logs/raft/properties.ts';
@@ -160,7 +160,7 @@ describe('the hint', () => {
     ['a term that the leader has not', logOf(1, 2, 2, 2), logOf(1, 3, 3, 3), 4, 2],
     ['a log of other terms from the start', logOf(1, 1, 1), logOf(2, 2, 2), 3, 1],
   ])('skips a whole term: %s', (_, follower, leader, previous, next) => {
-    expect(afterConflict(leader, conflictAt(follower, previous))).toBe(next);
+    expect(nextIndexAfterConflict(leader, conflictAt(follower, previous))).toBe(next);
   });
 });
 

@@ -5,15 +5,15 @@ import { createStepper, type LocalStep } from '../../../src/model/machine/local-
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { kvRaft, raft } from '../../../src/protocols/index.ts';
 import {
-  afterConflict,
   entriesFrom,
   entryAt,
   type Log,
-  laidOver,
   lastPosition,
   matches,
+  nextIndexAfterConflict,
   termAt,
   upTo,
+  withEntries,
 } from '../../../src/protocols/logs/raft/core/log.ts';
 import { recordsOf, recovered } from '../../../src/protocols/logs/raft/core/persistence.ts';
 import { base } from '../../../src/protocols/logs/raft/core/state.ts';
@@ -115,15 +115,15 @@ describe('a log that begins with a snapshot', () => {
     ]);
   });
   test('takes of new entries only those behind the snapshot', () => {
-    expect(laidOver(log, 1, entriesOf(2, 2))).toEqual(log);
-    expect(laidOver(log, 1, entriesOf(2, 2, 2, 4, 4))).toEqual(logOf(snapshot(3, 2), 2, 4, 4));
-    expect(laidOver(log, 5, entriesOf(5))).toEqual(logOf(snapshot(3, 2), 2, 4, 5));
+    expect(withEntries(log, 1, entriesOf(2, 2))).toEqual(log);
+    expect(withEntries(log, 1, entriesOf(2, 2, 2, 4, 4))).toEqual(logOf(snapshot(3, 2), 2, 4, 4));
+    expect(withEntries(log, 5, entriesOf(5))).toEqual(logOf(snapshot(3, 2), 2, 4, 5));
     expect([upTo(log, 4), upTo(log, 3)]).toEqual([logOf(snapshot(3, 2), 2), [snapshot(3, 2)]]);
   });
   test('gives no entry that it has no more', () => {
     expect(entriesFrom(log, 1)).toEqual(entriesOf(2, 4));
     expect(entriesFrom(log, 5, 1)).toEqual(entriesOf(4));
-    expect(afterConflict(log, { index: 2, term: 1 })).toBe(2);
+    expect(nextIndexAfterConflict(log, { index: 2, term: 1 })).toBe(2);
   });
   test('is on the disk what it is in memory, whatever is appended to it', () => {
     const empty = { term: 0, votedFor: null, log: [] };

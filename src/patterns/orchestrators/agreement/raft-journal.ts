@@ -6,9 +6,9 @@ import { send } from '../../../model/machine/effects.ts';
 import { defineProcess } from '../../../model/machine/process.ts';
 import { logOnly } from '../../../protocols/logs/key-value-store/state-machine.ts';
 import { serverProcess } from '../../../protocols/logs/raft/cluster.ts';
-import { applyingActions } from '../../../protocols/logs/raft/core/apply.ts';
+import { applyActions } from '../../../protocols/logs/raft/core/apply.ts';
 import { entryAt } from '../../../protocols/logs/raft/core/log.ts';
-import { stabilityActions } from '../../../protocols/logs/raft/core/pre-vote.ts';
+import { preVoteActions } from '../../../protocols/logs/raft/core/pre-vote.ts';
 import { leaderActions } from '../../../protocols/logs/raft/core/replication.ts';
 import type { ServerContext } from '../../../protocols/logs/raft/core/state.ts';
 import { serverOf } from '../../../protocols/logs/raft/server.ts';
@@ -16,7 +16,7 @@ import type { Agreed, Command, Leads } from '../journal.ts';
 import type { Coordination } from './coordination.ts';
 import { hearing, phiInput, silence } from './suspicion.ts';
 
-const { applyEntry } = applyingActions(logOnly);
+const { applyEntry } = applyActions(logOnly);
 
 /** The other messages of a leader come when there is something to say. */
 const isHeartbeat = (event: { readonly type: string; readonly entries?: readonly unknown[] }) =>
@@ -35,7 +35,7 @@ const machine = serverOf(logOnly).provide({
       enqueue(applyEntry as never);
       enqueue.emit(send<Agreed>('journal', { type: 'AGREED', command }) as never);
     }),
-    hearLeader: hearing(isHeartbeat, stabilityActions.hearLeader) as never,
+    hearLeader: hearing(isHeartbeat, preVoteActions.hearLeader) as never,
   },
 });
 

@@ -5,7 +5,7 @@
 import { type Address, nodeOfAddress } from '../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../model/system/property.ts';
 import type { ProcessView } from '../../../model/system/view.ts';
-import { type CommitView, hasDecided, participants, reaches, repairs } from '../properties.ts';
+import { type CommitView, hasDecided, isRepair, participants, reaches } from '../properties.ts';
 import { nextBallot, ownerOf, quorumOf } from './ballots.ts';
 import type { LeaderContext } from './leader.ts';
 import { type AcceptorRecord, type LeaderRecord, nothing, type Value } from './messages.ts';
@@ -21,7 +21,7 @@ const everyoneUpDecided = (view: CommitView): boolean =>
   participants(view).every((process) => !process.up || hasDecided(process));
 
 /** The consensus of each instance: no two acceptors accept different values in one ballot. */
-export const oneValueABallot = invariant<CommitView>(
+export const oneValuePerBallot = invariant<CommitView>(
   'one value a ballot',
   (view) => {
     const seen: Record<string, Value> = {};
@@ -130,7 +130,7 @@ export const nonBlocking = alwaysPossible<CommitView>(
   {
     description:
       'A decision is always possible for every participant that is up, though nothing is repaired.',
-    without: (decision) => repairs(decision) || isCrash(decision),
+    without: (decision) => isRepair(decision) || isCrash(decision),
   },
 );
 
@@ -150,7 +150,7 @@ export const progress = alwaysPossible<CommitView>(
   {
     description:
       'Where a majority of the acceptors and a leader are up, every participant that is up can decide, though nothing is repaired.',
-    without: (decision) => repairs(decision) || isCrash(decision),
+    without: (decision) => isRepair(decision) || isCrash(decision),
   },
 );
 

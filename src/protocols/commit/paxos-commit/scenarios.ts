@@ -3,7 +3,7 @@ import { constant, uniform } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
 /** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
-const clear = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
+const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
 /** A node a process, so that faults strike one role at a time. */
 const allYes = { votes: 'yes', placement: 'apart' } as const;
 const anyVote = { placement: 'apart' } as const;
@@ -19,65 +19,65 @@ export const scenarios = {
   'fault-free': {
     description: 'Nothing fails and every participant votes yes.',
     parameters: { votes: 'yes' },
-    ...clear,
+    ...fixedDelays,
   },
   'no-vote': {
     description: 'The last participant votes no.',
     parameters: { votes: 'one-no' },
-    ...clear,
+    ...fixedDelays,
   },
   'participant-crash-before-vote': {
     description: 'A participant dies when PREPARE arrives and stays down: the others abort.',
     parameters: { ...allYes, participants: 3 },
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p2', 'before', 1, 'PREPARE')],
   },
   'participant-crash-prepared': {
     description: 'A participant dies in doubt; the others commit, and it asks when it is back.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'crash', node: 'p1', atMs: 30, forMs: 800 }],
   },
   'initiator-crash': {
     description: 'The initiator dies once it has begun, before its vote: the others abort.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p1', 'after', 1, 'BEGIN_COMMIT')],
   },
   'coordinator-crash': {
     description: 'The leader dies before its first COMMIT: the second leader finds the votes.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('leader1', 'before', 1, 'COMMIT')],
   },
   'coordinator-crash-and-return': {
     description: 'The same, and it is back 50 ms later without its memory: it takes ballot 1.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('leader1', 'before', 1, 'COMMIT'), forMs: 50 }],
   },
   'one-informed': {
     description: 'The leader dies after one COMMIT: the second leader finds the same decision.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('leader1', 'after', 1, 'COMMIT')],
   },
   'informed-crash': {
     description: 'The leader dies after one COMMIT, and so does the participant that got it.',
     parameters: { ...allYes, participants: 3 },
-    ...clear,
+    ...fixedDelays,
     faults: [crash('leader1', 'after', 1, 'COMMIT'), crash('p1', 'after', 1, 'commit')],
   },
   'acceptor-crash': {
     description: 'An acceptor dies before the votes arrive: a majority in ballot 1 knows them.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'crash', node: 'a1', atMs: 2 }],
   },
   'leader-and-acceptor-crash': {
     description: 'The leader and an acceptor die with all votes in: the rest commit.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 'a1', atMs: 42 },
       { fault: 'crash', node: 'leader1', atMs: 42 },
@@ -86,7 +86,7 @@ export const scenarios = {
   'acceptor-majority-crash': {
     description: 'Two of three acceptors die with all votes in, before any 2b: everyone blocks.',
     parameters: { ...allYes, acceptorFailures: 1 },
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 'a1', atMs: 37 },
       { fault: 'crash', node: 'a2', atMs: 37 },
@@ -95,7 +95,7 @@ export const scenarios = {
   'acceptor-majority-return': {
     description: 'The same, and one of them is back a second later: everyone decides.',
     parameters: { ...allYes, acceptorFailures: 1 },
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 'a1', atMs: 42, forMs: 1000 },
       { fault: 'crash', node: 'a2', atMs: 42 },
@@ -105,53 +105,53 @@ export const scenarios = {
     description:
       'Messages take up to 250 ms, longer than any time-out: leaders compete, and agree.',
     parameters: { ...allYes, participants: 3 },
-    ...clear,
+    ...fixedDelays,
     latency: uniform(1, 250),
   },
   'slow-participant': {
     description:
       'p1 stands still before its vote, for 400 ms: a leader aborts, and the vote is refused.',
     parameters: { ...allYes, participants: 3 },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'pause', node: 'p1', atMs: 3, forMs: 400 }],
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first second.',
     parameters: anyVote,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 1000 }],
   },
   'duplicated-messages': {
     description: 'Half of all messages arrive again during the first second.',
     parameters: anyVote,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'duplication', probability: 0.5, atMs: 0, forMs: 1000 }],
   },
   partition: {
     description:
       'The leader, an acceptor and p1 are cut off with the votes in, and the cut is never repaired: p1 blocks, the others commit.',
     parameters: { ...allYes, acceptorFailures: 1, leaders: 2 },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['leader1', 'a1', 'p1']], atMs: 42 }],
   },
   'partition-healed': {
     description: 'The same for 700 ms: p1 asks, and commits too.',
     parameters: { ...allYes, acceptorFailures: 1, leaders: 2 },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['leader1', 'a1', 'p1']], atMs: 42, forMs: 700 }],
   },
   'false-suspicion': {
     description:
       'The leader stands still with all votes in, for 600 ms: the second decides, and both agree.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'pause', node: 'leader1', atMs: 45, forMs: 600 }],
   },
   cascade: {
     description:
       'Both leaders die, the second in the middle of ballot 2, and an acceptor is cut off; the first is back and decides.',
     parameters: { ...allYes, acceptorFailures: 1, leaders: 2 },
-    ...clear,
+    ...fixedDelays,
     faults: [
       { ...crash('leader1', 'before', 1, 'COMMIT'), forMs: 900 },
       { ...crash('leader2', 'after', 2, 'PHASE_2A'), forMs: 3000 },
@@ -161,14 +161,14 @@ export const scenarios = {
   'storage-loss': {
     description: 'A participant dies in doubt and comes back with an empty disk: it aborts.',
     parameters: { ...allYes, participants: 3 },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'crash', node: 'p1', atMs: 30, forMs: 300, loseDisk: true }],
   },
   'acceptor-storage-loss': {
     description:
       'The leader dies after one COMMIT and both acceptors lose their disks: nobody remembers the votes.',
     parameters: { ...allYes, participants: 3, acceptorFailures: 1 },
-    ...clear,
+    ...fixedDelays,
     faults: [
       crash('leader1', 'after', 1, 'COMMIT'),
       { fault: 'crash', node: 'a1', atMs: 55, forMs: 50, loseDisk: true },

@@ -17,17 +17,17 @@ import type { CoordinatorRecord, Message } from './messages.ts';
 import { firstEpoch, type Quorums, type Sites, weightOf } from './quorums.ts';
 
 /** What the log says after a crash. */
-export type Found = 'pre-commit' | 'commit' | 'abort' | 'nothing';
+export type RecoveredState = 'pre-commit' | 'commit' | 'abort' | 'nothing';
 
 export interface CoordinatorInput extends Sites, Quorums {
   /** Absent at the first start. */
-  readonly recovered?: Found;
+  readonly recovered?: RecoveredState;
 }
 
 export interface CoordinatorContext extends Sites, Quorums, VoteCount {
   /** The participants that have the pre-commit on disk. */
   readonly acknowledged: readonly Address[];
-  readonly recovered: Found | 'fresh';
+  readonly recovered: RecoveredState | 'fresh';
 }
 
 type Event = Received<Message> | { readonly type: 'BEGIN' };

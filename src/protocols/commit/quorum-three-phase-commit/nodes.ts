@@ -3,10 +3,10 @@ import { constant } from '../../../model/data/distribution.ts';
 import { integer, oneOf } from '../../../model/data/parameters.ts';
 import { type Delay, defineProcess, replicate } from '../../../model/machine/process.ts';
 import { participantNames, silent, voteChoices, votingParameters } from '../votes.ts';
-import { coordinator, type Found } from './coordinator.ts';
+import { coordinator, type RecoveredState } from './coordinator.ts';
 import type { CoordinatorRecord, ParticipantRecord } from './messages.ts';
 import type { participant } from './participant.ts';
-import type { Doubt, ParticipantInput, Recovered } from './participant-rules.ts';
+import type { InDoubtState, ParticipantInput, Recovered } from './participant-rules.ts';
 import { firstEpoch, leaderOf, type Quorums, roundOf, type Sites } from './quorums.ts';
 
 /** The parameters that both have. */
@@ -33,7 +33,7 @@ function found(records: readonly ParticipantRecord[]): Recovered {
   const last = records.at(-1);
   if (last?.record === 'commit' || last?.record === 'abort') return { found: last.record };
   if (!records.some(({ record }) => record === 'prepared')) return { found: 'nothing' };
-  let doubt: Doubt = { standing: 'waiting', attempt: 0, epoch: firstEpoch };
+  let doubt: InDoubtState = { standing: 'waiting', attempt: 0, epoch: firstEpoch };
   for (const one of records) {
     if (one.record === 'elected') doubt = { ...doubt, epoch: one.epoch };
     if (one.record === 'pre-commit')
@@ -44,7 +44,7 @@ function found(records: readonly ParticipantRecord[]): Recovered {
   return { found: 'doubt', ...doubt };
 }
 
-const lastOf = (records: readonly CoordinatorRecord[]): Found =>
+const lastOf = (records: readonly CoordinatorRecord[]): RecoveredState =>
   records.at(-1)?.record ?? 'nothing';
 
 /**
@@ -57,11 +57,11 @@ function suspicionOf(sites: Sites, index: number, timeouts: string): Delay<typeo
   const atFirst = 200 + 100 * index;
   if (timeouts === 'fixed') return constant(atFirst);
   return ({ context: { epoch } }) =>
-    constant(atFirst * 2 ** Math.min(roundOf(sites, epoch), mostDoublings));
+    constant(atFirst * 2 ** Math.min(roundOf(sites, epoch), maxDoublings));
 }
 
 /** A thousand times as long is minutes; a number of milliseconds without a bound would overflow. */
-const mostDoublings = 10;
+const maxDoublings = 10;
 
 /** The nodes, with the participants' machine of the one or of the other. */
 export function nodesOf(

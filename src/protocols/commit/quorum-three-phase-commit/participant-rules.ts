@@ -25,7 +25,7 @@ import {
 import { quorumRules, type Reports } from './rules.ts';
 
 /** What a participant in doubt knows of itself, all of it on its disk. */
-export interface Doubt {
+export interface InDoubtState {
   readonly standing: Standing;
   /** The epoch of its last move to pre-commit or pre-abort; 0: never. */
   readonly attempt: number;
@@ -36,7 +36,7 @@ export interface Doubt {
 /** What the log says after a crash. */
 export type Recovered =
   | { readonly found: Decision | 'nothing' }
-  | ({ readonly found: 'doubt' } & Doubt);
+  | ({ readonly found: 'doubt' } & InDoubtState);
 
 export interface ParticipantInput extends Sites, Quorums {
   readonly self: Address;
@@ -46,7 +46,7 @@ export interface ParticipantInput extends Sites, Quorums {
   readonly recovered?: Recovered;
 }
 
-export interface ParticipantContext extends Sites, Quorums, Doubt {
+export interface ParticipantContext extends Sites, Quorums, InDoubtState {
   readonly self: Address;
   readonly elections: number;
   /** As elected coordinator: what has been reported, its own standing included. */
@@ -64,7 +64,7 @@ type Event =
 
 const peers = ({ self, participants }: ParticipantContext): readonly Address[] =>
   participants.filter((one) => one !== self);
-const everybodyElse = (context: ParticipantContext): readonly Address[] => [
+const otherSites = (context: ParticipantContext): readonly Address[] => [
   context.coordinator,
   ...peers(context),
 ];
@@ -114,7 +114,7 @@ export const participantRules = setup({
   actions: {
     ...participantActions<ParticipantContext, Event>(),
     /** The elections that a check allows are used up: the leader may be down, so others are asked. */
-    inquireOfEverybody: emit(({ context }) => send(everybodyElse(context), { type: 'INQUIRE' })),
+    inquireOfEverybody: emit(({ context }) => send(otherSites(context), { type: 'INQUIRE' })),
     /** It has no standing, and takes no part in elections, but may know the decision. */
     inquireOfCoordinator: emit(({ context }) => send(context.coordinator, { type: 'INQUIRE' })),
     electSelf: assign({
@@ -178,8 +178,8 @@ export const participantRules = setup({
         ),
     }),
     forgetElection: assign({ reports: {}, acknowledged: [] }),
-    sendCommit: emit(({ context }) => send(everybodyElse(context), { type: 'COMMIT' })),
-    sendAbort: emit(({ context }) => send(everybodyElse(context), { type: 'ABORT' })),
+    sendCommit: emit(({ context }) => send(otherSites(context), { type: 'COMMIT' })),
+    sendAbort: emit(({ context }) => send(otherSites(context), { type: 'ABORT' })),
   },
   delays: {
     patience: 200,

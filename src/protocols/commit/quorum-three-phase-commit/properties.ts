@@ -21,7 +21,7 @@ function components(view: CommitView): readonly (readonly Participant[])[] {
 }
 
 /** Failures and repairs: a decision must be possible without any of them. */
-const changesWhoIsConnected = ({ type }: { readonly type: string }): boolean =>
+const changesConnectivity = ({ type }: { readonly type: string }): boolean =>
   ['crash', 'restart', 'failWrite', 'loseDisk', 'cut', 'mend'].includes(type);
 
 /**
@@ -33,28 +33,29 @@ export const connectedQuorumDecides = alwaysPossible<CommitView>(
   'connected quorum decides',
   (view) =>
     components(view).every(
-      (members) => members.every(hasDecided) || !isQuorum(members) || !isLedFurther(view, members),
+      (members) =>
+        members.every(hasDecided) || !isQuorum(members) || !hasUsableLeader(view, members),
     ),
   {
     description:
       'Participants that are connected and weigh a quorum can always decide, though nothing is repaired.',
-    without: changesWhoIsConnected,
+    without: changesConnectivity,
   },
 );
 
 /** Every site that has decided can pass the decision on, not only the one that made it. */
 export const decisionSpreads = alwaysPossible<CommitView>(
   'decision spreads',
-  (view) => view.all.every((one) => !waits(one) || !isInformed(view, one)),
+  (view) => view.all.every((one) => !waits(one) || !reachesDecidedSite(view, one)),
   {
     description:
       'A site that reaches one that has decided can always decide too, though nothing is repaired.',
-    without: changesWhoIsConnected,
+    without: changesConnectivity,
   },
 );
 
 /** Whether it reaches a site that has decided. */
-const isInformed = (view: CommitView, { address }: LiveProcess): boolean =>
+const reachesDecidedSite = (view: CommitView, { address }: LiveProcess): boolean =>
   view.all.some((other) => hasDecided(other) && reaches(view, address, other.address));
 
 function isQuorum(members: readonly Participant[]): boolean {
@@ -66,7 +67,7 @@ function isQuorum(members: readonly Participant[]): boolean {
 }
 
 /** Whether some site that they reach leads, or may still be elected in, an epoch that all of them obey. */
-function isLedFurther(view: CommitView, members: readonly Participant[]): boolean {
+function hasUsableLeader(view: CommitView, members: readonly Participant[]): boolean {
   const undecided = members.filter((one) => !hasDecided(one));
   const highest = Math.max(...undecided.map(({ context }) => context.epoch));
   return undecided.some(({ address, context }) => {
@@ -90,7 +91,7 @@ export const blockedUnder =
     if (waiting.length === 0) return undefined;
     const isBusy = (one: LiveProcess): boolean =>
       ['working', 'voting', 'collecting'].some((state) => one.in(state));
-    if (waiting.some((one) => isInformed(view, one) || isBusy(one))) return undefined;
+    if (waiting.some((one) => reachesDecidedSite(view, one) || isBusy(one))) return undefined;
     for (const members of components(view)) {
       const [one] = members;
       const reports: Reports = Object.fromEntries(

@@ -16,7 +16,7 @@ export interface Rules {
   aborts(reports: Reports, quorums: Quorums): boolean;
 }
 
-const those = (reports: Reports, ...standings: readonly Standing[]): readonly Address[] =>
+const sitesIn = (reports: Reports, ...standings: readonly Standing[]): readonly Address[] =>
   Object.keys(reports).filter((one) =>
     (standings as readonly string[]).includes(reports[one]?.standing ?? ''),
   );
@@ -25,10 +25,10 @@ const those = (reports: Reports, ...standings: readonly Standing[]): readonly Ad
 export const quorumRules: Rules = {
   /** One that is pre-committed is the proof that all voted yes. */
   commits: (reports, quorums) =>
-    those(reports, 'pre-committed').length > 0 &&
-    weightOf(quorums, those(reports, 'pre-committed', 'waiting')) >= quorums.commitQuorum,
+    sitesIn(reports, 'pre-committed').length > 0 &&
+    weightOf(quorums, sitesIn(reports, 'pre-committed', 'waiting')) >= quorums.commitQuorum,
   aborts: (reports, quorums) =>
-    weightOf(quorums, those(reports, 'pre-aborted', 'waiting')) >= quorums.abortQuorum,
+    weightOf(quorums, sitesIn(reports, 'pre-aborted', 'waiting')) >= quorums.abortQuorum,
 };
 
 /** The members whose last attempt is the latest. One coordinator made it, so they all stand alike. */

@@ -7,9 +7,9 @@ import { alwaysPossible } from '../../../model/system/property.ts';
 import {
   type CommitView,
   hasDecided,
+  isRepair,
   participants,
   reaches,
-  repairs,
   waits,
 } from '../properties.ts';
 
@@ -25,7 +25,7 @@ export const nonBlocking = alwaysPossible<CommitView>(
   {
     description:
       'Unless all sites fail, every participant that is up can always decide, though nothing is repaired.',
-    without: repairs,
+    without: isRepair,
   },
 );
 

@@ -2,10 +2,10 @@
 import type { Scenario } from '../../../model/situation/scenario.ts';
 import {
   allYes,
-  clear,
   crash,
   duplicatedMessages,
   faultFree,
+  fixedDelays,
   lostMessages,
   threePhases,
 } from '../scenarios.ts';
@@ -17,28 +17,28 @@ export const scenarios = {
   'participant-crash-prepared': {
     description: 'A participant dies in doubt; the others commit without it, and it asks them.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('p1', 'after', 1, 'VOTE'), forMs: 800 }],
   },
   'coordinator-crash': threePhases.coordinatorCrash,
   'coordinator-crash-and-return': {
     description: 'The same, and it comes back when all is decided: it asks, and aborts too.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('coordinator', 'before', 1, 'PRE_COMMIT'), forMs: 1000 }],
   },
   'one-pre-committed': {
     description:
       'The coordinator dies after one PRE_COMMIT: the elected one makes all committable.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('coordinator', 'after', 1, 'PRE_COMMIT')],
   },
   'coordinator-crash-committed': {
     description:
       'The coordinator dies with commit on its disk, before it tells anybody: p1 commits.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('coordinator', 'before', 1, 'COMMIT')],
   },
   'one-informed': threePhases.oneInformed,
@@ -47,7 +47,7 @@ export const scenarios = {
   'total-failure': {
     description: 'All die, p3 last and committable; p1 and p2 wait until it is back, 500 ms later.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { ...crash('coordinator', 'after', 3, 'PRE_COMMIT'), forMs: 3000 },
       { fault: 'crash', node: 'p1', atMs: 200, forMs: 1000 },
@@ -60,7 +60,7 @@ export const scenarios = {
     description:
       'The same, and p3 stays down: whoever is back must wait, since p3 may have decided.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { ...crash('coordinator', 'after', 3, 'PRE_COMMIT'), forMs: 3000 },
       { fault: 'crash', node: 'p1', atMs: 200, forMs: 1000 },
@@ -74,14 +74,14 @@ export const scenarios = {
     description:
       'The network splits while PRE_COMMIT is on its way: one side commits, the other aborts.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['coordinator', 'p1']], atMs: 30, forMs: 2000 }],
   },
   'partition-minimal': {
     description:
       'Two participants: one PRE_COMMIT is lost, the coordinator dies, the two lose one another.',
     parameters: { ...allYes, participants: 2 },
-    ...clear,
+    ...fixedDelays,
     faults: [
       crash('coordinator', 'after', 2, 'PRE_COMMIT'),
       { fault: 'partition', groups: [['coordinator', 'p1'], ['p2']], atMs: 30 },
@@ -91,14 +91,14 @@ export const scenarios = {
     description:
       'The coordinator takes 150 ms over each vote: all give it up and abort, and it commits.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'slow', node: 'coordinator', handlingMs: 150, atMs: 20, forMs: 600 }],
   },
   cascade: {
     description:
       'The coordinator dies, then the elected one is cut off with the only PRE_COMMIT, then returns.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       crash('coordinator', 'after', 1, 'PRE_COMMIT'),
       { fault: 'partition', groups: [['p1']], atMs: 40, forMs: 2000 },

@@ -19,7 +19,7 @@ export function blockedInDoubt(view: CommitView): string | undefined {
   if (up.some((one) => !one.in('prepared') && !one.in('idle') && !hasDecided(one)))
     return undefined;
   const missing = new Set<Address>();
-  for (const one of inDoubt) if (!gathersMissing(view, one, missing)) return undefined;
+  for (const one of inDoubt) if (!collectMissing(view, one, missing)) return undefined;
   const whom = view.all.filter(({ address }) => missing.has(address));
   const why = whom.map(({ address }) => `${address} is ${view.isUp(address) ? 'cut off' : 'down'}`);
   const are = inDoubt.length === 1 ? 'is' : 'are';
@@ -30,7 +30,7 @@ export function blockedInDoubt(view: CommitView): string | undefined {
  * Follows the inquiries from a site on, through sites that are in doubt themselves. False when they come to one
  * that can answer; else adds those that they do not reach.
  */
-function gathersMissing(view: CommitView, from: ProcessView, missing: Set<Address>): boolean {
+function collectMissing(view: CommitView, from: ProcessView, missing: Set<Address>): boolean {
   const seen = new Set<Address>([from.address]);
   const asking: ProcessView[] = [from];
   for (const asker of asking)

@@ -25,7 +25,7 @@ import { type ParticipantInput, participant, recoveredParticipant } from './part
 import { blocked, settled, termination } from './properties.ts';
 
 /** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
-const clear = { latency: constant(10), forceLatency: constant(5), horizonMs: 3000 } as const;
+const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 3000 } as const;
 const allYes = { votes: 'yes' } as const;
 
 /** The coordinator crashes after it has sent one COMMIT. */
@@ -39,17 +39,17 @@ export const scenarios = {
   'fault-free': {
     description: 'Nothing fails and every participant votes yes.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
   },
   'no-vote': {
     description: 'The last participant votes no.',
     parameters: { votes: 'one-no' },
-    ...clear,
+    ...fixedDelays,
   },
   'coordinator-crash': {
     description: 'The coordinator dies before its first COMMIT and stays down: everyone blocks.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       {
         fault: 'crash',
@@ -61,7 +61,7 @@ export const scenarios = {
   'coordinator-crash-and-return': {
     description: 'The coordinator dies before its first COMMIT and comes back 500 ms later.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       {
         fault: 'crash',
@@ -74,7 +74,7 @@ export const scenarios = {
   'coordinator-crash-undecided': {
     description: 'The coordinator dies before its commit record is written and comes back.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       {
         fault: 'crash',
@@ -87,19 +87,19 @@ export const scenarios = {
   'one-informed': {
     description: 'The coordinator dies after one COMMIT: only that participant knows.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [afterOneCommit],
   },
   'one-informed-cooperative': {
     description: 'The same with cooperative termination: the informed participant tells its peers.',
     parameters: { ...allYes, cooperative: true },
-    ...clear,
+    ...fixedDelays,
     faults: [afterOneCommit],
   },
   'informed-crash': {
     description: 'The coordinator dies after one COMMIT, and so does the participant that got it.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       afterOneCommit,
       { fault: 'crash', node: 'p1', point: { moment: 'after', nth: 1, message: 'commit' } },
@@ -108,7 +108,7 @@ export const scenarios = {
   'participant-crash-before-vote': {
     description: 'A participant dies when PREPARE arrives and stays down: the others abort.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 'p1', point: { moment: 'before', nth: 1, message: 'PREPARE' } },
     ],
@@ -116,7 +116,7 @@ export const scenarios = {
   'participant-crash-prepared': {
     description: 'A participant dies in doubt and comes back 300 ms later: it asks, and commits.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       {
         fault: 'crash',
@@ -128,38 +128,38 @@ export const scenarios = {
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first second.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 1000 }],
   },
   'duplicated-messages': {
     description: 'Half of all messages arrive again during the first second.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'duplication', probability: 0.5, atMs: 0, forMs: 1000 }],
   },
   partition: {
     description: 'The coordinator is cut off while the decision is on its way, for 700 ms.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['coordinator']], atMs: 32, forMs: 700 }],
   },
   'partition-unhealed': {
     description:
       'The coordinator is cut off while the decision is on its way, and the cut is never repaired: everyone blocks.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['coordinator']], atMs: 32 }],
   },
   'false-suspicion': {
     description:
       'The coordinator stands still with all votes in, for 600 ms: nobody may give it up.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'pause', node: 'coordinator', atMs: 26, forMs: 600 }],
   },
   'storage-loss': {
     description: 'A participant dies in doubt and comes back with an empty disk: it aborts.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [
       {
         fault: 'crash',

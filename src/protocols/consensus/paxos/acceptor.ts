@@ -35,7 +35,10 @@ export interface AcceptorContext {
 type Event = Received<Message>;
 
 /** The learners that count the votes of a ballot: all declared ones, and the one beside the ballot's proposer. */
-function audience({ learners, ownLearners }: AcceptorContext, ballot: Ballot): readonly Address[] {
+function learnersOfBallot(
+  { learners, ownLearners }: AcceptorContext,
+  ballot: Ballot,
+): readonly Address[] {
   const own = ownLearners[ownerOf(ballot, ownLearners.length) - 1] as Address;
   return learners.includes(own) ? learners : [own, ...learners];
 }
@@ -85,7 +88,7 @@ export const acceptor = setup({
     markVoted: emit(({ context }) => mark('voted', context.vote)),
     send2b: emit(({ context }) => {
       const vote = context.vote as Vote;
-      return send(audience(context, vote.ballot), { type: '2b', ...vote });
+      return send(learnersOfBallot(context, vote.ballot), { type: '2b', ...vote });
     }),
     refuse: emit(({ context, event }) =>
       send(event.from, {

@@ -49,7 +49,7 @@ const someoneHasBallotLeft = (
 };
 
 /** Whether a proposer has used up its ballots, and nobody has ever learnt a value. */
-const isInVain = (view: PaxosView): boolean =>
+const hasExhaustedBallots = (view: PaxosView): boolean =>
   Object.keys(view.observed.decided).length === 0 &&
   proposers(view).some((one) => one.in('exhausted'));
 
@@ -61,7 +61,7 @@ export const termination = alwaysPossible<PaxosView>(
   'termination',
   (view) => {
     const active = proposers(view);
-    if (isInVain(view)) return false;
+    if (hasExhaustedBallots(view)) return false;
     if (active.some((one) => hasProposed(one) && !one.in('exhausted'))) return false;
     if (!active.some((one) => one.in('learnt'))) return true;
     return declaredLearners(view).every((one) => !one.up || one.in('learnt'));
@@ -73,7 +73,7 @@ export const termination = alwaysPossible<PaxosView>(
   },
 );
 
-const repairs = ({ type }: { readonly type: string }): boolean =>
+const isRepair = ({ type }: { readonly type: string }): boolean =>
   type === 'restart' || type === 'mend';
 
 /** Whether the proposer is up and reaches enough acceptors for both phases. */
@@ -87,7 +87,7 @@ function reachesQuorum(view: PaxosView, proposer: ProcessView): boolean {
 export const nonBlocking = alwaysPossible<PaxosView>(
   'non-blocking',
   (view) =>
-    !isInVain(view) &&
+    !hasExhaustedBallots(view) &&
     proposers(view).every(
       (one) => !hasProposed(one) || one.in('exhausted') || !reachesQuorum(view, one),
     ),
@@ -95,7 +95,7 @@ export const nonBlocking = alwaysPossible<PaxosView>(
     description:
       'A proposer that reaches a quorum of each phase can always learn a value, though nothing is repaired.',
     from: (view) => someoneHasBallotLeft(view, (one) => reachesQuorum(view, one)),
-    without: repairs,
+    without: isRepair,
   },
 );
 

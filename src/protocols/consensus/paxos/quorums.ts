@@ -22,7 +22,7 @@ export function quorumSizes(
 }
 
 /** Throws a {@link UserMistake} for quorums that are too large, or that can miss each other. */
-export function refuseQuorums(
+export function validateQuorums(
   acceptors: number,
   { phase1, phase2 }: Quorums,
   mayMiss: boolean,

@@ -3,7 +3,7 @@ import { constant } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
 /** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
-const clear = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
+const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
 const alone = { proposers: 1 } as const;
 
 const crash = (node: string, moment: 'before' | 'after', nth: number, message: string) =>
@@ -21,7 +21,7 @@ const inTurn = [propose('p1', 0), propose('p2', 200)] as const;
  * each proposer's 1a overtakes the other's 2a, as often as there are ballots.
  */
 const duelling = {
-  ...clear,
+  ...fixedDelays,
   operations: [propose('p1', 0), propose('p2', 40)],
   messageBytes: { '1a': 0, '1b': 0, '2a': 30, '2b': 0, NACK: 0, INQUIRE: 0, LEARNT: 0 },
   links: [{ msPerByte: 1 }],
@@ -31,12 +31,12 @@ export const scenarios = {
   'two-proposers': {
     description:
       'Nothing fails; two proposers begin at once, and one pre-empts the other, which backs off.',
-    ...clear,
+    ...fixedDelays,
   },
   'fault-free': {
     description: 'One proposer, and nothing fails.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
   },
   duel: {
     description:
@@ -52,13 +52,13 @@ export const scenarios = {
   'acceptor-crash': {
     description: 'One acceptor of three dies when 1a arrives and stays down: the others suffice.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('a1', 'before', 1, '1a')],
   },
   'acceptor-restart': {
     description: 'Two acceptors die once they have promised and come back: they keep their word.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { ...crash('a1', 'after', 1, '1b'), forMs: 300 },
       { ...crash('a2', 'after', 1, '1b'), forMs: 500 },
@@ -66,7 +66,7 @@ export const scenarios = {
   },
   'acceptor-restart-voted': {
     description: 'Two acceptors die with their votes on disk, unsent, and come back: v1 is chosen.',
-    ...clear,
+    ...fixedDelays,
     operations: inTurn,
     faults: [
       { ...crash('a1', 'before', 1, '2b'), forMs: 300 },
@@ -77,81 +77,81 @@ export const scenarios = {
   'majority-crash': {
     description: 'Two acceptors of three die before they vote and stay down: nothing is chosen.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('a1', 'before', 1, '2a'), crash('a2', 'before', 1, '2a')],
   },
   'majority-crash-and-return': {
     description: 'The same, and one comes back after a second: now a quorum is up.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('a1', 'before', 1, '2a'), { ...crash('a2', 'before', 1, '2a'), forMs: 1000 }],
   },
   'proposer-crash-partial-2a': {
     description: 'p1 dies after one 2a and stays down: p2 finds that vote, and has v1 chosen.',
-    ...clear,
+    ...fixedDelays,
     operations: inTurn,
     faults: [crash('p1', 'after', 1, '2a'), crash('a3', 'before', 1, '1a')],
   },
   'proposer-crash-and-return': {
     description: 'The only proposer dies after one 2a and comes back: it takes a new ballot.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('p1', 'after', 1, '2a'), forMs: 300 }],
   },
   'proposer-crash-chosen': {
     description: 'p1 dies once v1 is chosen and nobody knows: p2 can only propose v1.',
     parameters: { learners: 0 },
-    ...clear,
+    ...fixedDelays,
     operations: inTurn,
     faults: [crash('p1', 'after', 3, '2a')],
   },
   'proposers-crash': {
     description: 'The only proposer dies before its first 2a and stays down: the learner waits.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p1', 'before', 1, '2a')],
   },
   'learner-crash': {
     description: 'A learner dies before the first vote reaches it and comes back: it asks.',
     parameters: alone,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('l1', 'before', 1, '2b'), forMs: 300 }],
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first second.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 1000 }],
   },
   'duplicated-messages': {
     description: 'Half of all messages arrive again during the first second.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'duplication', probability: 0.5, atMs: 0, forMs: 1000 }],
   },
   partition: {
     description: 'p1 and one acceptor are cut off for 700 ms: p2 goes on with the majority.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['p1', 'a1']], atMs: 12, forMs: 700 }],
   },
   'partition-unhealed': {
     description: 'The same, and the cut is never repaired: p1 waits, p2 and the learner do not.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['p1', 'a1']], atMs: 12 }],
   },
   'false-suspicion': {
     description: 'p1 stands still for 600 ms with its promises in: p2 goes on, and nothing breaks.',
-    ...clear,
+    ...fixedDelays,
     operations: [propose('p1', 0), propose('p2', 30)],
     faults: [{ fault: 'pause', node: 'p1', atMs: 20, forMs: 600 }],
   },
   'flexible-quorums': {
     description: 'Four acceptors, phase 2 needs two: two die after phase 1, and v1 is chosen.',
     parameters: { ...alone, acceptors: 4, phase1Quorum: 3, phase2Quorum: 2 },
-    ...clear,
+    ...fixedDelays,
     faults: [crash('a1', 'before', 1, '2a'), crash('a2', 'before', 1, '2a')],
   },
   'storage-loss': {
     description: 'a1 and a2 choose v1; a2 loses its disk; a2 and a3 know nothing and choose v2.',
-    ...clear,
+    ...fixedDelays,
     operations: inTurn,
     faults: [
       { fault: 'partition', groups: [['a3']], atMs: 0, forMs: 150 },

@@ -26,7 +26,7 @@ import {
   truthful1b,
 } from './properties.ts';
 import { type ProposerInput, proposer, recoveredProposer } from './proposer.ts';
-import { refuseQuorums } from './quorums.ts';
+import { validateQuorums } from './quorums.ts';
 import { scenarios } from './scenarios.ts';
 import { blocked, settled } from './waiting.ts';
 
@@ -77,9 +77,9 @@ interface Sizes {
 }
 
 /** Throws a UserMistake for sizes that do not fit together. */
-function refuseImpossible(sizes: Sizes): void {
+function validateSizes(sizes: Sizes): void {
   const { acceptors, placement, mayMiss } = sizes;
-  refuseQuorums(acceptors, quorumsOf({ ...sizes }), mayMiss);
+  validateQuorums(acceptors, quorumsOf({ ...sizes }), mayMiss);
   for (const name of ['proposers', 'learners'] as const)
     if (placement === 'together' && sizes[name] > acceptors)
       throw new UserMistake(
@@ -124,7 +124,7 @@ export const paxos = defineSystem({
     'Single-decree Paxos: durable promises, duelling proposers with back-off, flexible quorums.',
   parameters,
   nodes: (given): Readonly<Record<string, Process | Node>> => {
-    refuseImpossible(given);
+    validateSizes(given);
     const places = placesOf(given);
     const { phase1: phase1Quorum, phase2: phase2Quorum } = quorumsOf({ ...given });
 

@@ -28,7 +28,7 @@ export function blocked(view: PaxosView): string | undefined {
   const reasons: string[] = [];
   for (const one of proposers(view)) {
     if (!isWaiting(one)) continue;
-    const reason = whyProposerWaits(view, one);
+    const reason = proposerBlockedReason(view, one);
     if (reason === undefined) return undefined;
     reasons.push(reason);
   }
@@ -39,7 +39,7 @@ export function blocked(view: PaxosView): string | undefined {
   return reasons.length === 0 ? undefined : reasons.join('; ');
 }
 
-function whyProposerWaits(view: PaxosView, proposer: LiveProcess): string | undefined {
+function proposerBlockedReason(view: PaxosView, proposer: LiveProcess): string | undefined {
   const { address } = proposer;
   const id = nodeOfAddress(address);
   const context = proposer.context as ProposerContext;

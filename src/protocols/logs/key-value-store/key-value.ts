@@ -17,23 +17,23 @@ export type StoreOperation =
   | { readonly type: 'PUT' | 'APPEND'; readonly key: string; readonly value: string }
   | { readonly type: 'GET'; readonly key: string };
 
-type Texts = Readonly<Record<string, string>>;
+type StoreState = Readonly<Record<string, string>>;
 
 /** A `get` may be read from a state, or go through the log like a write. */
 export const keyValueStore: StateMachine = {
   initial: {},
   apply(state, command) {
-    const texts = state as Texts;
+    const texts = state as StoreState;
     const asked = command as unknown as StoreWrite | StoreQuery;
-    const text = textUnder(texts, asked.key);
+    const text = valueOfKey(texts, asked.key);
     if (asked.f === 'get') return { state, result: text };
     const next = asked.f === 'append' ? text + asked.value : asked.value;
     return { state: { ...texts, [asked.key]: next }, result: null };
   },
-  read: (state, query) => textUnder(state as Texts, (query as unknown as StoreQuery).key),
+  read: (state, query) => valueOfKey(state as StoreState, (query as unknown as StoreQuery).key),
 };
 
-function textUnder(texts: Texts, key: string): string {
+function valueOfKey(texts: StoreState, key: string): string {
   return Object.hasOwn(texts, key) ? (texts[key] as string) : '';
 }
 

@@ -44,7 +44,7 @@ export function acknowledgedWritesKept<V extends Pick<View, 'history'>>(
     'acknowledged writes are kept',
     (view) => {
       const writes = writesByClient(view.history);
-      return longest(writes) === 0 || areKept({ writes, ...disksOf(view) });
+      return longest(writes) === 0 || areWritesDurable({ writes, ...disksOf(view) });
     },
     {
       description: 'Every write that was acknowledged to a client is on the disks of a quorum.',
@@ -54,7 +54,7 @@ export function acknowledgedWritesKept<V extends Pick<View, 'history'>>(
 }
 
 /** Writes stay where logs only grow, so that a long history is not compared with long logs at each step of a run. */
-const areKept = heldEverywhere<Disks & { readonly writes: Lists<string> }>(
+const areWritesDurable = heldEverywhere<Disks & { readonly writes: Lists<string> }>(
   ({ writes }) => longest(writes),
   (before, after) => {
     const onlyGrow = after.logs.every(

@@ -35,13 +35,13 @@ type Session = {
 type Sessions = { readonly sessions: readonly Session[]; readonly state: PlainData };
 
 /** A state machine that also knows what it has answered. */
-export interface AnsweringMachine extends StateMachine {
+export interface SessionStateMachine extends StateMachine {
   /** What a command was answered when it was executed; undefined: it has to be appended. */
   readonly answered: (state: PlainData, command: PlainData) => PlainData | undefined;
 }
 
 /** The state machine behind sessions, of which the `most` that were used last are kept. */
-export function withSessions(machine: StateMachine, most = 1000): AnsweringMachine {
+export function withSessions(machine: StateMachine, most = 1000): SessionStateMachine {
   return {
     initial: { sessions: [], state: machine.initial },
     apply(both, asked, at) {
@@ -50,7 +50,7 @@ export function withSessions(machine: StateMachine, most = 1000): AnsweringMachi
       if (command.type === 'register') {
         const known = registeredBy(sessions, command);
         if (known !== undefined) return { state: both, result: { session: known.id } };
-        const by = registrar(command);
+        const by = registrationKey(command);
         const made = { id: at.index, serial: 0, result: null, ...(by !== undefined && { by }) };
         return { state: kept([...sessions, made], state), result: { session: at.index } };
       }
@@ -84,16 +84,16 @@ export function withSessions(machine: StateMachine, most = 1000): AnsweringMachi
 
 type Registration = Extract<SessionCommand, { type: 'register' }>;
 
-const registrar = ({ client, serial }: Registration): string | undefined =>
+const registrationKey = ({ client, serial }: Registration): string | undefined =>
   client === undefined ? undefined : `${client} ${serial}`;
 
 function registeredBy(sessions: readonly Session[], command: Registration): Session | undefined {
-  const by = registrar(command);
+  const by = registrationKey(command);
   return by === undefined ? undefined : sessions.find((session) => session.by === by);
 }
 
 /** What a client without a session appends where commands alone tell requests apart. */
-export type UnkeptCommand = {
+export type SessionlessCommand = {
   readonly type: 'unkept';
   readonly client: string;
   readonly serial: number;
@@ -101,18 +101,18 @@ export type UnkeptCommand = {
 };
 
 /** The state machine without sessions: it remembers no answer, and executes again what is appended again. */
-export function withoutSessions(machine: StateMachine): AnsweringMachine {
+export function withoutSessions(machine: StateMachine): SessionStateMachine {
   return {
     ...machine,
     apply: (state, asked, at) =>
-      machine.apply(state, (asked as unknown as UnkeptCommand).command, at),
+      machine.apply(state, (asked as unknown as SessionlessCommand).command, at),
     answered: () => undefined,
   };
 }
 
 /** What is asked of the state machine in a command of the log: undefined of a no-op and of a registration. */
 export function commandWithin(logged: PlainData): PlainData | undefined {
-  const one = logged as SessionCommand | UnkeptCommand | { readonly type?: undefined } | null;
+  const one = logged as SessionCommand | SessionlessCommand | { readonly type?: undefined } | null;
   if (one === null || one.type === 'register') return undefined;
   return one.type === undefined ? logged : one.command;
 }

@@ -1,21 +1,23 @@
 /** The rules of an acceptor of all slots (Paxos Made Simple 2.2, 3): promises and votes, forced before they are told. */
 import { mark, send, write } from '../../../model/machine/effects.ts';
-import { base, isSame, type Seen } from './server-state.ts';
+import { base, isSame, type RuleArgs } from './server-state.ts';
 import { voteIn, withVotes } from './slots.ts';
 
 export const acceptingGuards = {
   /** The promise rule: a ballot higher than any promised, for all slots at once. */
-  mayPromise: ({ context, event }: Seen) => event.type === '1a' && event.ballot > context.maxBal,
-  hasPromised: ({ context, event }: Seen) => event.type === '1a' && event.ballot === context.maxBal,
+  mayPromise: ({ context, event }: RuleArgs) =>
+    event.type === '1a' && event.ballot > context.maxBal,
+  hasPromised: ({ context, event }: RuleArgs) =>
+    event.type === '1a' && event.ballot === context.maxBal,
   /** The accept rule: no higher ballot has been promised. */
-  mayVote: ({ context, event }: Seen) => event.type === '2a' && event.ballot >= context.maxBal,
-  hasVotedSo: ({ context: { votes }, event }: Seen) =>
+  mayVote: ({ context, event }: RuleArgs) => event.type === '2a' && event.ballot >= context.maxBal,
+  hasVotedSo: ({ context: { votes }, event }: RuleArgs) =>
     event.type === '2a' &&
     event.entries.every(({ slot, command }) => {
       const vote = voteIn(votes, slot);
       return vote?.ballot === event.ballot && isSame(vote.command, command);
     }),
-  hasVotes: ({ context }: Seen) => context.votes.length > 0,
+  hasVotes: ({ context }: RuleArgs) => context.votes.length > 0,
 };
 
 export const acceptingActions = {

@@ -4,7 +4,7 @@ import { integer, type ParameterValues } from '../../../model/data/parameters.ts
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
-import { quorumSizes, refuseQuorums } from '../../consensus/paxos/quorums.ts';
+import { quorumSizes, validateQuorums } from '../../consensus/paxos/quorums.ts';
 import { logAgreement, logIntegrity, logPrefix, logValidity } from '../properties.ts';
 import {
   appliedIsChosen,
@@ -60,7 +60,7 @@ export function multiPaxosServers(
   state: { readonly initial?: PlainData } = {},
 ) {
   const quorums = quorumSizes(servers, given);
-  refuseQuorums(servers, quorums, mayMiss, 'servers');
+  validateQuorums(servers, quorums, mayMiss, 'servers');
   const names = serverNames(servers);
   return replicate('s', servers, (self, index) => {
     const input: ServerInput = { self, servers: names, ballots, ...quorums, ...state };

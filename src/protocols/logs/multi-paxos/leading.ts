@@ -7,22 +7,24 @@ import {
   open,
   others,
   ownBallotAbove,
+  type RuleArgs,
   requested,
-  type Seen,
 } from './server-state.ts';
 import { adopted, withVotes } from './slots.ts';
 
 export const leadingGuards = {
-  isOfThisBallot: ({ context, event }: Seen) =>
+  isOfThisBallot: ({ context, event }: RuleArgs) =>
     'ballot' in event && event.ballot === context.maxBal,
-  isRefused: ({ context, event }: Seen) => event.type === 'NACK' && event.promised > context.maxBal,
-  mayTakeBallot: ({ context }: Seen) => ownBallotAbove(context) <= context.ballots,
-  hasPhase1Quorum: ({ context }: Seen) => Object.keys(context.reports).length >= context.phase1,
-  nothingReported: ({ context }: Seen) => adopted(context.reports, nextSlot(context)).length === 0,
+  isRefused: ({ context, event }: RuleArgs) =>
+    event.type === 'NACK' && event.promised > context.maxBal,
+  mayTakeBallot: ({ context }: RuleArgs) => ownBallotAbove(context) <= context.ballots,
+  hasPhase1Quorum: ({ context }: RuleArgs) => Object.keys(context.reports).length >= context.phase1,
+  nothingReported: ({ context }: RuleArgs) =>
+    adopted(context.reports, nextSlot(context)).length === 0,
   /** The next slot is chosen: distinct servers have voted in it in this ballot, a quorum of them. */
-  hasPhase2Quorum: ({ context }: Seen) =>
+  hasPhase2Quorum: ({ context }: RuleArgs) =>
     (context.counts[nextSlot(context)]?.length ?? 0) >= context.phase2,
-  hasOpen: ({ context }: Seen) => open(context).length > 0,
+  hasOpen: ({ context }: RuleArgs) => open(context).length > 0,
 };
 
 export const leadingActions = {

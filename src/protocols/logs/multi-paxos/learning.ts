@@ -1,18 +1,18 @@
 /** The rules of a learner: what is chosen, by what the leader announces or others tell, is applied slot by slot. */
 import { mark, send } from '../../../model/machine/effects.ts';
 import type { Command } from './messages.ts';
-import { base, nextSlot, type Seen } from './server-state.ts';
+import { base, nextSlot, type RuleArgs } from './server-state.ts';
 import { firstMissing, voteIn } from './slots.ts';
 
 export const learningGuards = {
-  isCurrent: ({ context, event }: Seen) => 'ballot' in event && event.ballot >= context.maxBal,
+  isCurrent: ({ context, event }: RuleArgs) => 'ballot' in event && event.ballot >= context.maxBal,
   /** The leader says that the next slot is chosen, and this server has voted there in its ballot. */
-  nextIsAnnounced: ({ context: { log, votes, announced } }: Seen) =>
+  nextIsAnnounced: ({ context: { log, votes, announced } }: RuleArgs) =>
     log.length < announced.chosen && voteIn(votes, log.length + 1)?.ballot === announced.ballot,
-  nextIsTold: ({ context: { log, told } }: Seen) =>
+  nextIsTold: ({ context: { log, told } }: RuleArgs) =>
     told.first <= log.length + 1 && log.length + 1 < told.first + told.commands.length,
-  hasTold: ({ context }: Seen) => context.told.commands.length > 0,
-  hasMore: ({ context, event }: Seen) =>
+  hasTold: ({ context }: RuleArgs) => context.told.commands.length > 0,
+  hasMore: ({ context, event }: RuleArgs) =>
     event.type === 'CATCH_UP' && event.first <= context.log.length,
 };
 

@@ -19,23 +19,23 @@ import { hasBallotLeft, servers, settled } from './waiting.ts';
 
 const someVoted = ({ observed }: MultiPaxosView): boolean => observed.votes.length > 0;
 
-interface Judged {
+interface VoteFacts {
   readonly votes: readonly CountedVotes[];
   readonly applied: ObservedMultiPaxos['applied'];
   readonly phase2: number;
 }
 
-const judged = ({ observed: { votes, applied }, parameters }: MultiPaxosView): Judged => ({
+const voteFactsOf = ({ observed: { votes, applied }, parameters }: MultiPaxosView): VoteFacts => ({
   ...{ votes, applied, phase2: quorumsOf(parameters).phase2 },
 });
-const sameVotes = (before: Judged, after: Judged): number =>
+const sameVotes = (before: VoteFacts, after: VoteFacts): number =>
   before.phase2 === after.phase2 ? sharedLength(before.votes, after.votes) : 0;
 
 /** Whether a phase 2 quorum has voted so in one ballot. */
-const isChosen = ({ phase2 }: Judged, { servers }: CountedVotes): boolean =>
+const isChosen = ({ phase2 }: VoteFacts, { servers }: CountedVotes): boolean =>
   servers.length >= phase2;
 
-const chooseOne = heldEverywhere<Judged>(
+const chooseOne = heldEverywhere<VoteFacts>(
   ({ votes }) => votes.length,
   sameVotes,
   (one, place) => {
@@ -52,7 +52,7 @@ const chooseOne = heldEverywhere<Judged>(
 /** Agreement on every slot, judged on all forced votes: a violation shows before a server applies. */
 export const oneChosen = invariant<MultiPaxosView>(
   'one command chosen per slot',
-  (view) => chooseOne(judged(view)),
+  (view) => chooseOne(voteFactsOf(view)),
   {
     description:
       'At most one command is ever voted for by a phase 2 quorum in one ballot of a slot.',
@@ -60,7 +60,7 @@ export const oneChosen = invariant<MultiPaxosView>(
   },
 );
 
-const applyChosen = heldEverywhere<Judged>(
+const applyChosen = heldEverywhere<VoteFacts>(
   ({ applied }) => longest(applied),
   (before, after) =>
     before.phase2 === after.phase2
@@ -80,7 +80,7 @@ const applyChosen = heldEverywhere<Judged>(
 /** Nothing is applied that is not chosen. */
 export const appliedIsChosen = invariant<MultiPaxosView>(
   'applied is chosen',
-  (view) => applyChosen(judged(view)),
+  (view) => applyChosen(voteFactsOf(view)),
   {
     description: 'A server applies only what is chosen in its slot.',
     premise: ({ observed }) => Object.keys(observed.applied).length > 0,

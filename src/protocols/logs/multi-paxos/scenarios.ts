@@ -3,7 +3,7 @@ import { constant } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
 /** Delays that make a story easy to read; clients begin when a leader is there. */
-const clear = {
+const fixedDelays = {
   latency: constant(10),
   forceLatency: constant(5),
   think: constant(400),
@@ -26,29 +26,33 @@ export const scenarios = {
     description:
       'All servers suspect at random and several stand for leader; two clients begin at once.',
     parameters: { clients: 2 },
-    ...clear,
+    ...fixedDelays,
     think: constant(0),
     // Faults are added to it: where half of all messages are lost for good, answers take seconds.
     horizonMs: 10_000,
   },
-  'fault-free': { description: 'One leader, and nothing fails.', parameters: s1Leads, ...clear },
+  'fault-free': {
+    description: 'One leader, and nothing fails.',
+    parameters: s1Leads,
+    ...fixedDelays,
+  },
   'leader-crash': {
     description: 'The leader dies with the first command chosen and stays down: another goes on.',
     parameters: s1Leads,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('s1', 'after', 1, 'REPLY')],
   },
   'leader-crash-partial-2a': {
     description: 'The leader dies after one 2a: the next one finds that vote and adopts it.',
     parameters: s1Leads,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('s1', 'after', 1, '2a'), forMs: 1500 }],
   },
   'gap-filled': {
     description:
       'Two commands are under way, the first reaches nobody, the leader dies: a no-op fills its slot.',
     parameters: { ...s1Leads, clients: 2 },
-    ...clear,
+    ...fixedDelays,
     faults: [
       {
         fault: 'loss',
@@ -67,19 +71,19 @@ export const scenarios = {
   'old-leader-returns': {
     description: 'The leader is cut off for a second: another leads, and it learns what it missed.',
     parameters: s1Leads,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['s1']], atMs: 420, forMs: 1000 }],
   },
   'laggard-catches-up': {
     description: 'A server is down while commands are chosen, comes back and catches up by slot.',
     parameters: s1Leads,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1500 }],
   },
   'majority-crash': {
     description: 'Two servers of three die and stay down: the client waits.',
     parameters: s1Leads,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 's2', atMs: 300 },
       { fault: 'crash', node: 's3', atMs: 300 },
@@ -88,7 +92,7 @@ export const scenarios = {
   'total-crash': {
     description: 'All servers die with a command half replicated and come back.',
     parameters: s1Leads,
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 's1', atMs: 425, forMs: 500 },
       { fault: 'crash', node: 's2', atMs: 425, forMs: 700 },
@@ -97,19 +101,19 @@ export const scenarios = {
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first two seconds.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 2000 }],
   },
   'duplicated-messages': {
     description: 'Half of all messages arrive again during the first two seconds.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'duplication', probability: 0.5, atMs: 0, forMs: 2000 }],
   },
   'storage-loss': {
     description:
       's1 and s2 choose a command; s2 loses its disk; s2 and s3 know nothing and choose another.',
     parameters: { ...s1Leads, clients: 2, commands: 1 },
-    ...clear,
+    ...fixedDelays,
     operations: [submit('c1', 'c1.1', 400), submit('c2', 'c2.1', 800)],
     faults: [
       { fault: 'partition', groups: [['s3']], atMs: 390, forMs: 160 },

@@ -53,7 +53,7 @@ export const base = setup({
 });
 
 /** What a guard sees. */
-export interface Seen {
+export interface RuleArgs {
   readonly context: ServerContext;
   readonly event: ServerEvent;
 }

@@ -1,14 +1,23 @@
 /** Answers to clients: the result of their command, or the leader to ask. */
 import { send } from '../../../model/machine/effects.ts';
 import type { Command } from './messages.ts';
-import { base, isSame, knownBallot, leaderOf, open, requested, type Seen } from './server-state.ts';
+import {
+  base,
+  isSame,
+  knownBallot,
+  leaderOf,
+  open,
+  type RuleArgs,
+  requested,
+} from './server-state.ts';
 
 export const servingGuards = {
-  isApplied: ({ context, event }: Seen) => context.log.some((one) => isSame(one, requested(event))),
+  isApplied: ({ context, event }: RuleArgs) =>
+    context.log.some((one) => isSame(one, requested(event))),
   /** Clients tell their commands apart, so an equal one is the same one asked again. */
-  isOpen: ({ context, event }: Seen) =>
+  isOpen: ({ context, event }: RuleArgs) =>
     open(context).some(({ command }) => isSame(command, requested(event))),
-  knowsLeader: ({ context }: Seen) =>
+  knowsLeader: ({ context }: RuleArgs) =>
     knownBallot(context) > 0 && leaderOf(context, knownBallot(context)) !== context.self,
 };
 

@@ -12,9 +12,9 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
-import { type LifeRecord, serialBefore } from '../incarnations.ts';
+import { type IncarnationRecord, serialBefore } from '../incarnations.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
-import type { SessionCommand, UnkeptCommand } from '../key-value-store/sessions.ts';
+import type { SessionCommand, SessionlessCommand } from '../key-value-store/sessions.ts';
 import type { Message } from './messages.ts';
 
 export interface StoreClientInput {
@@ -46,7 +46,7 @@ function request({
   session,
   serial,
   asked,
-}: StoreClientContext): SessionCommand | UnkeptCommand {
+}: StoreClientContext): SessionCommand | SessionlessCommand {
   if (sessions && session === null) return { type: 'register', client: self, serial };
   if (asked === null) throw new Error('invariant broken: a client that asks has an operation');
   const command = { ...storeCommand(asked) };
@@ -70,7 +70,7 @@ export const storeClient = setup({
     context: {} as StoreClientContext,
     input: {} as StoreClientInput,
     events: {} as Event,
-    emitted: {} as Effect<Message, LifeRecord>,
+    emitted: {} as Effect<Message, IncarnationRecord>,
   },
   guards: {
     /** Requests differ in their numbers, so that an answer to another one is stale. */

@@ -2,7 +2,7 @@
 import { constant, uniform } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
-const clear = {
+const fixedDelays = {
   parameters: { firstLeader: true },
   latency: constant(10),
   forceLatency: constant(5),
@@ -22,13 +22,13 @@ const writes = Array.from({ length: 6 }, (_, index) => ({
 export const storeScenarios = {
   'fault-free': {
     description: 'Nothing fails: two clients write, add to and read one key.',
-    ...clear,
+    ...fixedDelays,
     think: constant(300),
   },
   'lost-answer': {
     description:
       'An append is executed and its answer lost: the client sends it again, then reads.',
-    ...clear,
+    ...fixedDelays,
     parameters: { firstLeader: true, clients: 1 },
     operations: [
       { process: 'c1', operation: put, afterMs: 300 },
@@ -40,7 +40,7 @@ export const storeScenarios = {
   'read-after-leader-change': {
     description:
       'A write is answered and its leader cut off; a read is asked of those who voted and do not know that it is chosen.',
-    ...clear,
+    ...fixedDelays,
     operations: [
       { process: 'c1', operation: append, afterMs: 300 },
       { process: 'c2', operation: get, afterMs: 240 },
@@ -53,18 +53,18 @@ export const storeScenarios = {
   },
   'reads-beside-writes': {
     description: 'One client only reads while another one only writes.',
-    ...clear,
+    ...fixedDelays,
     think: uniform(0, 100),
     operations: [...reads, ...writes],
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first second.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 1000 }],
   },
   crashes: {
     description: 'Each server is down once, one after the other.',
-    ...clear,
+    ...fixedDelays,
     parameters: { firstLeader: true, operations: 8 },
     think: constant(100),
     faults: [

@@ -5,19 +5,19 @@
 import { assign, emit } from 'xstate';
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import { send } from '../../../model/machine/effects.ts';
-import type { AnsweringMachine } from '../key-value-store/sessions.ts';
+import type { SessionStateMachine } from '../key-value-store/sessions.ts';
 import { server } from './server.ts';
-import { requested, type Seen, type ServerContext } from './server-state.ts';
+import { type RuleArgs, requested, type ServerContext } from './server-state.ts';
 
 /** The server that executes commands by the machine, whose initial state is its input `initial`. */
-export function storeServerOf(machine: AnsweringMachine) {
+export function storeServerOf(machine: SessionStateMachine) {
   /** What becomes of the state by the command in the last slot applied; a no-op changes nothing. */
-  const outcome = ({ log, state }: ServerContext): ReturnType<AnsweringMachine['apply']> => {
+  const outcome = ({ log, state }: ServerContext): ReturnType<SessionStateMachine['apply']> => {
     const command = log.at(-1) ?? null;
     if (command === null) return { state, result: null };
     return machine.apply(state, command, { index: log.length, client: null, serial: 0 });
   };
-  const answered = ({ context, event }: Seen): PlainData | undefined =>
+  const answered = ({ context, event }: RuleArgs): PlainData | undefined =>
     event.type === 'REQUEST' ? machine.answered(context.state, event.command) : undefined;
   return server.provide({
     guards: {

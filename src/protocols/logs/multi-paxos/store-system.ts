@@ -5,7 +5,7 @@ import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import type { View } from '../../../model/system/view.ts';
-import { livesOf } from '../incarnations.ts';
+import { withIncarnations } from '../incarnations.ts';
 import { keyValueStore, storeOperations } from '../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -81,7 +81,7 @@ export const kvMultiPaxos = defineSystem({
       ...replicate('c', clients, (self) =>
         defineProcess({
           machine: storeClient,
-          ...livesOf({ self, servers, sessions }),
+          ...withIncarnations({ self, servers, sessions }),
           delays: { retry: constant(200) },
           operations: storeOperations(self, operations, keys),
         }),

@@ -15,7 +15,7 @@ export const servers = ({ all }: MultiPaxosView): readonly ProcessView[] =>
   all.filter(({ address }) => /^s\d+$/.test(address));
 const live = (view: MultiPaxosView): readonly LiveServer[] =>
   servers(view).filter((one): one is LiveServer => one.up);
-const asking = ({ all }: MultiPaxosView): readonly Address[] =>
+const waitingClients = ({ all }: MultiPaxosView): readonly Address[] =>
   all.filter((one) => /^c\d+$/.test(one.address) && one.in('asking')).map(({ address }) => address);
 
 /** Servers that have applied less than another one that is up. */
@@ -36,12 +36,12 @@ export const hasBallotLeft = (view: MultiPaxosView): boolean =>
 
 /** No client waits, and all servers that are up have applied as much as any of them. */
 export const settled = (view: MultiPaxosView): boolean =>
-  asking(view).length === 0 && laggards(view).length === 0;
+  waitingClients(view).length === 0 && laggards(view).length === 0;
 
 /** The reason why clients and servers that lag behind must wait; undefined if one of them can go on. */
 export function blocked(view: MultiPaxosView): string | undefined {
-  const waiting = [...asking(view), ...laggards(view)];
-  const helpful = whoCanHelp(view);
+  const waiting = [...waitingClients(view), ...laggards(view)];
+  const helpful = serversThatCanProgress(view);
   const reachAny = (others: readonly Address[]): boolean =>
     waiting.some((one) => others.some((other) => reaches(view, one, other)));
   if (waiting.length === 0 || reachAny(helpful)) return undefined;
@@ -61,7 +61,7 @@ function hasQuorums(view: MultiPaxosView, one: LiveServer): boolean {
 }
 
 /** Leaders that reach a quorum, and servers that hear no leader, reach quorums and have a ballot left. */
-function whoCanHelp(view: MultiPaxosView): readonly Address[] {
+function serversThatCanProgress(view: MultiPaxosView): readonly Address[] {
   const leading = live(view).filter((one) => one.in('serving.leading'));
   /** A server that hears a leader does not stand, also if that leader gets no answers. */
   const isSilenced = (one: LiveServer): boolean =>

@@ -11,7 +11,7 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
-import type { LifeRecord } from '../incarnations.ts';
+import type { IncarnationRecord } from '../incarnations.ts';
 import {
   type StoreOperation,
   type StoreQuery,
@@ -53,7 +53,7 @@ export const client = setup({
     context: {} as ClientContext,
     input: {} as ClientInput,
     events: {} as Received<Message> | StoreOperation,
-    emitted: {} as Effect<Message, LifeRecord>,
+    emitted: {} as Effect<Message, IncarnationRecord>,
   },
   guards: {
     hasReturned: ({ context }) => context.life > 1,

@@ -44,7 +44,7 @@ export const observer: Observer<Observed> = {
       case 'primary':
         return withPrimary(observed, mark);
       case 'answered':
-        return withAnswer(observed, mark.data as { view: number; to: RequestId });
+        return withResponse(observed, mark.data as { view: number; to: RequestId });
       default:
         return observeLog(observed, mark);
     }
@@ -76,7 +76,7 @@ function withPrimary(observed: Observed, { process, data }: ObservedMark): Obser
   };
 }
 
-function withAnswer(observed: Observed, { view, to }: { view: number; to: RequestId }): Observed {
+function withResponse(observed: Observed, { view, to }: { view: number; to: RequestId }): Observed {
   const { acting, answered, lost } = observed;
   const isUnknown = acting !== null && acting.view > view && !isPast(acting, to);
   return {

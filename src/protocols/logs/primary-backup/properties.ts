@@ -66,7 +66,7 @@ function viewServerOf({ all: [first] }: PrimaryBackupView): ViewServerContext | 
 }
 
 /** Whether that life of the server is still going on. */
-function isThere({ all }: PrimaryBackupView, member: Member | null): boolean {
+function isIncarnationUp({ all }: PrimaryBackupView, member: Member | null): boolean {
   const one = all.find(({ address }) => address === member?.server);
   return one?.up === true && (one.context as ServerContext).life === member?.life;
 }
@@ -81,18 +81,22 @@ export function lossOf(view: PrimaryBackupView): string | undefined {
     return view.all.some((one) => one.in('running')) ? undefined : 'no server is up';
   const told = `view ${number}`;
   if (!acknowledged) {
-    if (!isThere(view, primary)) return `${told} is not acknowledged, and its primary is gone`;
-    if (backup !== null && !isThere(view, backup))
+    if (!isIncarnationUp(view, primary))
+      return `${told} is not acknowledged, and its primary is gone`;
+    if (backup !== null && !isIncarnationUp(view, backup))
       return `${told} is not acknowledged, and its backup is gone`;
     return undefined;
   }
-  const hasPrimary = isThere(view, primary);
-  if (hasPrimary && (backup === null || isThere(view, backup))) return undefined;
-  if (!hasPrimary && !isThere(view, backup)) return `nobody is left of ${told}`;
+  const hasPrimary = isIncarnationUp(view, primary);
+  if (hasPrimary && (backup === null || isIncarnationUp(view, backup))) return undefined;
+  if (!hasPrimary && !isIncarnationUp(view, backup)) return `nobody is left of ${told}`;
   if (number >= views) return `${told} is the last, and one of it is gone`;
   const ghost = Object.entries(servers)
     .map(([server, { life }]) => ({ server, life }))
-    .find((one) => isAlive(servers, one) && !isThere(view, one) && !isOneOf(one, primary, backup));
+    .find(
+      (one) =>
+        isAlive(servers, one) && !isIncarnationUp(view, one) && !isOneOf(one, primary, backup),
+    );
   return ghost && `${ghost.server} is taken for alive, and is gone`;
 }
 

@@ -46,7 +46,7 @@ export function isPast(
 }
 
 /** What the request was answered; undefined when it was not executed, or its client has gone on. */
-export function answerTo(
+export function cachedResponse(
   { executed }: Replica,
   { client, life, sequence }: RequestId,
 ): PlainData | undefined {

@@ -12,7 +12,7 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
-import type { LifeRecord } from '../incarnations.ts';
+import type { IncarnationRecord } from '../incarnations.ts';
 import {
   idOf,
   isSameMember,
@@ -21,7 +21,14 @@ import {
   type Message,
   type View,
 } from './messages.ts';
-import { answerTo, emptyReplica, execute, isPast, type Replica, type Request } from './replica.ts';
+import {
+  cachedResponse,
+  emptyReplica,
+  execute,
+  isPast,
+  type Replica,
+  type Request,
+} from './replica.ts';
 
 export interface ServerInput {
   readonly self: Address;
@@ -61,7 +68,7 @@ const reply = (replica: Replica, request: Request) =>
   send<Message>(request.client, {
     type: 'REPLY',
     to: idOf(request),
-    result: answerTo(replica, request) ?? null,
+    result: cachedResponse(replica, request) ?? null,
   });
 
 export const server = setup({
@@ -69,7 +76,7 @@ export const server = setup({
     context: {} as ServerContext,
     input: {} as ServerInput,
     events: {} as Received<Message>,
-    emitted: {} as Effect<Message, LifeRecord>,
+    emitted: {} as Effect<Message, IncarnationRecord>,
   },
   guards: {
     hasReturned: ({ context }) => context.life > 1,
@@ -102,7 +109,7 @@ export const server = setup({
     },
     isAnswered: ({ context, event }) => {
       assertEvent(event, 'REQUEST');
-      return answerTo(context.replica, event.request) !== undefined;
+      return cachedResponse(context.replica, event.request) !== undefined;
     },
     /** A request before the last one of its client, which does not wait for it any more. */
     isForgotten: ({ context, event }) => {

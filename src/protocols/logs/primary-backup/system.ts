@@ -3,7 +3,7 @@ import { constant } from '../../../model/data/distribution.ts';
 import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem, variant } from '../../../model/system/system.ts';
-import { nextLife } from '../incarnations.ts';
+import { nextIncarnation } from '../incarnations.ts';
 import { storeOperations } from '../key-value-store/key-value.ts';
 import { storeLinearizable } from '../key-value-store/properties.ts';
 import { logAgreement, logIntegrity, logPrefix, logValidity } from '../properties.ts';
@@ -23,7 +23,7 @@ import { server } from './server.ts';
 import { viewServer } from './view-server.ts';
 import { noView, type Servers } from './views.ts';
 
-const appointer = 'viewserver';
+const viewServerId = 'viewserver';
 
 /** The view in which a system begins whose s1 and s2 are primary and backup already. */
 const pairOfTwo: View = {
@@ -33,7 +33,7 @@ const pairOfTwo: View = {
 };
 
 /** The members of a view count as heard when the view server begins with it. */
-function heard({ primary, backup }: View, patience: number): Servers {
+function initialLiveness({ primary, backup }: View, patience: number): Servers {
   const members = [primary, backup].filter((member) => member !== null);
   return Object.fromEntries(
     members.map(({ server, life }) => [server, { life, checksLeft: patience }]),
@@ -77,9 +77,15 @@ export const primaryBackup = defineSystem({
   nodes: ({ servers, clients, operations, keys, paired, patience, views, pingMs, checkMs }) => {
     const view = paired && servers > 1 ? pairOfTwo : noView;
     return {
-      [appointer]: defineProcess({
+      [viewServerId]: defineProcess({
         machine: viewServer,
-        input: { view, acknowledged: true, servers: heard(view, patience), patience, views },
+        input: {
+          view,
+          acknowledged: true,
+          servers: initialLiveness(view, patience),
+          patience,
+          views,
+        },
         delays: { check: constant(checkMs) },
         // Whether its last view was acknowledged it hears again from the primary.
         recover: (records) => {
@@ -87,7 +93,7 @@ export const primaryBackup = defineSystem({
           return {
             view: last ?? view,
             acknowledged: last === undefined,
-            servers: heard(last ?? view, patience),
+            servers: initialLiveness(last ?? view, patience),
             patience,
             views,
           };
@@ -96,12 +102,12 @@ export const primaryBackup = defineSystem({
       ...replicate('s', servers, (self) =>
         defineProcess({
           machine: server,
-          input: { self, viewServer: appointer, life: 1, view },
+          input: { self, viewServer: viewServerId, life: 1, view },
           delays: { ping: constant(pingMs), retransmit: constant(50) },
           recover: (records) => ({
             self,
-            viewServer: appointer,
-            life: nextLife(records),
+            viewServer: viewServerId,
+            life: nextIncarnation(records),
             view: noView,
           }),
         }),
@@ -109,12 +115,12 @@ export const primaryBackup = defineSystem({
       ...replicate('c', clients, (self) =>
         defineProcess({
           machine: client,
-          input: { self, viewServer: appointer, life: 1, view },
+          input: { self, viewServer: viewServerId, life: 1, view },
           delays: { patience: constant(100) },
           recover: (records) => ({
             self,
-            viewServer: appointer,
-            life: nextLife(records),
+            viewServer: viewServerId,
+            life: nextIncarnation(records),
             view: noView,
           }),
           operations: storeOperations(self, operations, keys),

@@ -3,12 +3,12 @@ import type { Address } from '../../../model/machine/effects.ts';
 import { isSameMember, type Member, type View } from './messages.ts';
 
 /** What the view server knows of a server: its latest life, and how many checks it lives on without a ping. */
-export interface Heard {
+export interface ServerLiveness {
   readonly life: number;
   readonly checksLeft: number;
 }
 
-export type Servers = Readonly<Record<Address, Heard>>;
+export type Servers = Readonly<Record<Address, ServerLiveness>>;
 
 export const noView: View = { number: 0, primary: null, backup: null };
 

@@ -13,7 +13,7 @@ import {
   send,
   write,
 } from '../../../model/machine/effects.ts';
-import { type LifeRecord, serialBefore } from '../incarnations.ts';
+import { type IncarnationRecord, serialBefore } from '../incarnations.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
 import type { ClientMessage, Order } from './messages.ts';
 
@@ -26,7 +26,7 @@ export interface ClientInput {
 }
 
 /** What it asks for: a command to append, or a query of what has been applied. */
-type Asked =
+type ClientOperation =
   | { readonly type: 'SUBMIT'; readonly command: PlainData }
   | { readonly type: 'QUERY'; readonly query: PlainData }
   /** What an administrator wants of the cluster. */
@@ -40,16 +40,16 @@ export interface ClientContext extends ClientInput {
   /** Null before it has registered, and without sessions. */
   readonly session: number | null;
   /** Null when nothing is open. */
-  readonly asked: Asked | null;
+  readonly asked: ClientOperation | null;
 }
 
 /**
  * SUBMIT and QUERY are operations of the environment, of any state machine; what is asked of a key-value store
  * is one or the other, written so that a workload can draw its key and value.
  */
-type Event = Received<ClientMessage> | Asked | StoreOperation;
+type Event = Received<ClientMessage> | ClientOperation | StoreOperation;
 
-function askedBy(event: Event): Asked | null {
+function operationOf(event: Event): ClientOperation | null {
   switch (event.type) {
     case 'SUBMIT':
     case 'QUERY':
@@ -85,7 +85,7 @@ export const client = setup({
     context: {} as ClientContext,
     input: {} as ClientInput,
     events: {} as Event,
-    emitted: {} as Effect<ClientMessage, LifeRecord>,
+    emitted: {} as Effect<ClientMessage, IncarnationRecord>,
   },
   guards: {
     needsSession: ({ context }) => context.sessions && context.session === null,
@@ -101,7 +101,7 @@ export const client = setup({
     }),
     open: assign({
       serial: ({ context }) => context.serial + 1,
-      asked: ({ event }) => askedBy(event),
+      asked: ({ event }) => operationOf(event),
     }),
     register: emit(({ context: { server, serial } }) =>
       send(server, { type: 'Request', serial, command: { type: 'register' } }),

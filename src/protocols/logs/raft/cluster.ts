@@ -6,9 +6,9 @@ import type { Address } from '../../../model/machine/effects.ts';
 import { defineProcess, type ProcessOptions, replicate } from '../../../model/machine/process.ts';
 import type { StateMachine } from '../key-value-store/state-machine.ts';
 import { logAgreement, logIntegrity, logPrefix, logValidity } from '../properties.ts';
-import { type Durable, recovered } from './core/persistence.ts';
+import { type PersistentState, recovered } from './core/persistence.ts';
 import type { ServerEvent, ServerInput } from './core/state.ts';
-import { initialDisks, namedServers } from './parse-parameters.ts';
+import { parseCandidates, parseLogs } from './parse-parameters.ts';
 import {
   durability,
   electionSafety,
@@ -111,12 +111,12 @@ export function raftServers(
       `members is ${members}, and there are ${servers} servers; set members to ${servers} at most`,
     );
   const names = serverNames(servers);
-  const disks = initialDisks(parameters.logs, servers);
+  const disks = parseLogs(parameters.logs, servers);
   const machine = serverOf(stateMachine);
   const shared = {
     servers: names.slice(0, members),
     lastTerm: terms,
-    standing: namedServers(parameters.standing, names),
+    standing: parseCandidates(parameters.standing, names),
     heartbeats: heartbeatMs > 0,
     batch,
     pipelining,
@@ -137,7 +137,7 @@ export function raftServers(
   );
 }
 
-const emptyDisk: Durable = { term: 0, votedFor: null, log: [] };
+const emptyDisk: PersistentState = { term: 0, votedFor: null, log: [] };
 
 /** One server: its machine, its delays, and what it finds on a disk that began as `first`. */
 export function serverProcess(
@@ -148,7 +148,7 @@ export function serverProcess(
     electionMaxMs,
     heartbeatMs,
   }: Readonly<Record<'electionMinMs' | 'electionMaxMs' | 'heartbeatMs', number>>,
-  first: Durable = emptyDisk,
+  first: PersistentState = emptyDisk,
 ): ProcessOptions<typeof server> {
   return {
     machine,

@@ -2,7 +2,7 @@
 
 import { suggestion, UserMistake } from '../../../model/data/errors.ts';
 import type { Address } from '../../../model/machine/effects.ts';
-import type { Durable } from './core/persistence.ts';
+import type { PersistentState } from './core/persistence.ts';
 import type { Entry } from './messages.ts';
 
 /**
@@ -10,8 +10,8 @@ import type { Entry } from './messages.ts';
  * second one's empty. An entry such as `1=s1,s2` is a configuration, and `1=s1,s2/s2,s3` a joint one. All have
  * seen the highest term of any log.
  */
-export function initialDisks(text: string, servers: number): readonly Durable[] {
-  const empty: Durable = { term: 0, votedFor: null, log: [] };
+export function parseLogs(text: string, servers: number): readonly PersistentState[] {
+  const empty: PersistentState = { term: 0, votedFor: null, log: [] };
   if (text.trim() === '') return Array.from({ length: servers }, () => empty);
   const words = text.trim().split(/\s+/);
   if (words.length !== servers)
@@ -45,7 +45,7 @@ export function initialDisks(text: string, servers: number): readonly Durable[] 
 }
 
 /** The servers for each term from a text such as `s1 s2,s3 -`: s1, then s2 and s3, then none. */
-export function namedServers(
+export function parseCandidates(
   text: string,
   servers: readonly Address[],
 ): readonly (readonly Address[])[] {

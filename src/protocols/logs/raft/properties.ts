@@ -17,8 +17,8 @@ import { isSameData } from '../../../model/data/plain-data.ts';
 import { readsOnlyData } from '../../../model/data/user-functions.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible, invariant, transition } from '../../../model/system/property.ts';
-import { beginning, entryAt, type Log, lastIndex, snapshotOf, termAt } from './core/log.ts';
-import { type Durable, recovered } from './core/persistence.ts';
+import { entryAt, type Log, lastIndex, snapshotIndex, snapshotOf, termAt } from './core/log.ts';
+import { type PersistentState, recovered } from './core/persistence.ts';
 import type { ServerContext } from './core/state.ts';
 import type { Entry, ServerRecord, Snapshot } from './messages.ts';
 import {
@@ -29,7 +29,7 @@ import {
   type RaftView,
   serversOf,
 } from './observer.ts';
-import { initialDisks } from './parse-parameters.ts';
+import { parseLogs } from './parse-parameters.ts';
 import { quorumOf } from './quorum.ts';
 
 export const leadersOf = (view: RaftView): readonly LiveServer[] =>
@@ -67,11 +67,11 @@ function extendsLog({ log: later }: ServerContext, { log: earlier }: ServerConte
 
 /** As far as neither was compacted; snapshots that cover equally much are equal. */
 function sameUpTo(a: Log, b: Log, index: number): boolean {
-  const from = Math.max(beginning(a), beginning(b));
+  const from = Math.max(snapshotIndex(a), snapshotIndex(b));
   for (let i = index; i > from; i--) {
     if (!isSame(entryAt(a, i), entryAt(b, i))) return false;
   }
-  return beginning(a) !== beginning(b) || isSame(snapshotOf(a), snapshotOf(b));
+  return snapshotIndex(a) !== snapshotIndex(b) || isSame(snapshotOf(a), snapshotOf(b));
 }
 
 type Part = Entry | Snapshot | undefined;
@@ -114,7 +114,7 @@ const matchEverywhere = heldEverywhere<Lists<Log[number]>>(longest, sharedPlaces
 });
 
 const match = onceForBoth((a: Log, b: Log): boolean => {
-  const from = Math.max(beginning(a), beginning(b), 1);
+  const from = Math.max(snapshotIndex(a), snapshotIndex(b), 1);
   for (let index = Math.min(lastIndex(a), lastIndex(b)); index >= from; index--)
     if (termAt(a, index) === termAt(b, index)) return sameUpTo(a, b, index);
   return true;
@@ -132,12 +132,12 @@ export const leaderCompleteness = invariant<RaftView>(
     description:
       'An entry committed in a term is in the log of every leader of every later term (Raft 5.4).',
     premise: (view) =>
-      leadersOf(view).some(({ context }) => firstDuring(view.observed.entries) < context.term),
+      leadersOf(view).some(({ context }) => firstCommitTerm(view.observed.entries) < context.term),
   },
 );
 
 /** The first term in which an entry was committed. */
-const firstDuring = onceFor((entries: Entries) =>
+const firstCommitTerm = onceFor((entries: Entries) =>
   Object.values(entries).reduce((first, { during }) => Math.min(first, during), Infinity),
 );
 
@@ -220,7 +220,7 @@ export const durability = invariant<RaftView>(
 );
 
 /** What a disk says that held `first` before any record. */
-const diskAfter = onceFor((first: Durable) =>
+const diskAfter = onceFor((first: PersistentState) =>
   onceForGrowing(
     () => first,
     (sofar, record: ServerRecord) => recovered([record], sofar),
@@ -229,11 +229,11 @@ const diskAfter = onceFor((first: Durable) =>
 
 /** What was on the disks before any record: the parameters alone say it. */
 const firstDisks = onceFor(({ logs, servers }: RaftView['parameters']) =>
-  initialDisks(String(logs ?? ''), Number(servers)),
+  parseLogs(String(logs ?? ''), Number(servers)),
 );
 
 export function durableLog(view: RaftView, address: Address): Log {
-  const first = firstDisks(view.parameters)[Number(address.slice(1)) - 1] as Durable;
+  const first = firstDisks(view.parameters)[Number(address.slice(1)) - 1] as PersistentState;
   return diskAfter(first)(view.records(address).durable as readonly ServerRecord[]).log;
 }
 

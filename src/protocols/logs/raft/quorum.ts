@@ -46,5 +46,5 @@ function clique(
   );
 }
 /** A client or an administrator. */
-export const isAsker = (address: Address): boolean => /^[ac]\d+$/.test(address);
+export const isRequester = (address: Address): boolean => /^[ac]\d+$/.test(address);
 export const isClient = (address: Address): boolean => /^c\d+$/.test(address);

@@ -3,12 +3,12 @@
  * rules themselves are in core/election.ts, core/replication.ts, core/apply.ts and others, each a guard or an action by its name.
  */
 import { and, not } from 'xstate';
-import type { AnsweringMachine } from '../key-value-store/sessions.ts';
+import type { SessionStateMachine } from '../key-value-store/sessions.ts';
 import { logOnly, type StateMachine } from '../key-value-store/state-machine.ts';
-import { applyingActions, applyingGuards } from './core/apply.ts';
-import { votingActions, votingGuards } from './core/election.ts';
-import { beginning, snapshotOf } from './core/log.ts';
-import { stabilityActions, stabilityGuards } from './core/pre-vote.ts';
+import { applyActions, applyGuards } from './core/apply.ts';
+import { electionActions, electionGuards } from './core/election.ts';
+import { snapshotIndex, snapshotOf } from './core/log.ts';
+import { preVoteActions, preVoteGuards } from './core/pre-vote.ts';
 import {
   followerActions,
   followerGuards,
@@ -22,9 +22,9 @@ import { jointActions, jointGuards } from './membership/joint-consensus.ts';
 import { transferActions, transferGuards } from './membership/leadership-transfer.ts';
 import { membershipActions, membershipGuards } from './membership/single-server.ts';
 import { snapshotActions, snapshotGuards } from './snapshots/compaction.ts';
-import { repeatedRequests } from './store/duplicate-requests.ts';
-import { leaseActions, leaseGuards, leaseReading } from './store/leases.ts';
-import { noRound, readActions, readGuards, readingActions } from './store/read-index.ts';
+import { duplicateRequestRules } from './store/duplicate-requests.ts';
+import { leaseActions, leaseGuards, leaseReadActions } from './store/leases.ts';
+import { noRound, readActions, readGuards, readIndexActions } from './store/read-index.ts';
 
 /** A higher term ends the server's role in its own term. */
 const adopt = ['adoptTerm', 'stepDown'] as const;
@@ -81,13 +81,13 @@ const install = ['loadState', 'markInstalled', 'forceState', 'acknowledgeSnapsho
 export const server = base
   .extend({
     guards: {
-      ...votingGuards,
-      ...stabilityGuards,
+      ...electionGuards,
+      ...preVoteGuards,
       ...followerGuards,
       ...leaderGuards,
-      ...applyingGuards,
+      ...applyGuards,
       ...readGuards,
-      ...repeatedRequests(logOnly).guards,
+      ...duplicateRequestRules(logOnly).guards,
       ...leaseGuards,
       ...snapshotGuards,
       ...orderGuards,
@@ -97,13 +97,13 @@ export const server = base
       ...transferGuards,
     },
     actions: {
-      ...votingActions,
-      ...stabilityActions,
+      ...electionActions,
+      ...preVoteActions,
       ...followerActions,
       ...leaderActions,
-      ...applyingActions(logOnly),
+      ...applyActions(logOnly),
       ...readActions,
-      ...repeatedRequests(logOnly).actions,
+      ...duplicateRequestRules(logOnly).actions,
       ...leaseActions,
       ...snapshotActions,
       ...orderActions,
@@ -111,8 +111,8 @@ export const server = base
       ...catchUpActions,
       ...jointActions,
       ...transferActions,
-      ...readingActions(logOnly),
-      ...leaseReading(logOnly),
+      ...readIndexActions(logOnly),
+      ...leaseReadActions(logOnly),
     },
   })
   .createMachine({
@@ -120,8 +120,8 @@ export const server = base
     context: ({ input: { durable, initial, isRestarted, ...input } }) => ({
       ...input,
       ...durable,
-      commit: beginning(durable.log),
-      applied: beginning(durable.log),
+      commit: snapshotIndex(durable.log),
+      applied: snapshotIndex(durable.log),
       state: snapshotOf(durable.log)?.state ?? initial,
       leader: null,
       hearsLeader: isRestarted === true && input.leaseMs > 0,
@@ -422,15 +422,15 @@ export const server = base
   });
 
 /** The server with a state machine on top. */
-export function serverOf(machine: StateMachine | AnsweringMachine): typeof server {
-  const repeated = repeatedRequests(machine);
+export function serverOf(machine: StateMachine | SessionStateMachine): typeof server {
+  const repeated = duplicateRequestRules(machine);
   return server.provide({
     guards: repeated.guards,
     actions: {
       ...repeated.actions,
-      ...applyingActions(machine),
-      ...readingActions(machine),
-      ...leaseReading(machine),
+      ...applyActions(machine),
+      ...readIndexActions(machine),
+      ...leaseReadActions(machine),
     },
   });
 }

@@ -3,7 +3,7 @@ import { constant } from '../../../model/data/distribution.ts';
 import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem, variant } from '../../../model/system/system.ts';
-import { livesOf } from '../incarnations.ts';
+import { withIncarnations } from '../incarnations.ts';
 import { logOnly } from '../key-value-store/state-machine.ts';
 import { client } from './client.ts';
 import { clusterParameters, raftProperties, raftServers, serverNames } from './cluster.ts';
@@ -40,7 +40,7 @@ export const raft = defineSystem({
       ...replicate('c', clients, (self) =>
         defineProcess({
           machine: client,
-          ...livesOf({ servers: serverNames(servers), sessions: false }),
+          ...withIncarnations({ servers: serverNames(servers), sessions: false }),
           delays: { patience: constant(electionMaxMs) },
           operations: asked(self).map((command) => ({ type: 'SUBMIT' as const, command })),
         }),

@@ -8,7 +8,7 @@ import { isAtLeastAsUpToDate, lastPosition } from './core/log.ts';
 import { type LiveServer, liveServers, type RaftView, serversOf } from './observer.ts';
 import { isClient, quorumOf, reaches } from './quorum.ts';
 
-const asking = ({ all }: RaftView): readonly Address[] =>
+const waitingClients = ({ all }: RaftView): readonly Address[] =>
   all
     .filter((one) => isClient(one.address) && one.up && !one.in('idle'))
     .map(({ address }) => address);
@@ -30,14 +30,14 @@ function laggards(view: RaftView): readonly Address[] {
  * clients, something has been committed.
  */
 export function settled(view: RaftView): boolean {
-  if (asking(view).length > 0 || laggards(view).length > 0) return false;
+  if (waitingClients(view).length > 0 || laggards(view).length > 0) return false;
   const hasClients = view.all.some(({ address }) => isClient(address));
   return hasClients || Object.keys(view.observed.entries).length > 0;
 }
 
 /** The reason why no client can get an answer; undefined if one can. */
 export function blocked(view: RaftView): string | undefined {
-  const helpful = whoCanHelp(view);
+  const helpful = serversThatCanProgress(view);
   if (helpful.length === 0) {
     if (quorumOf(view) !== undefined) return 'no server that could be elected reaches a majority';
     const down = serversOf(view).filter(({ up }) => !up);
@@ -45,7 +45,7 @@ export function blocked(view: RaftView): string | undefined {
     const why = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
     return `no majority of the servers is up and connected${why}`;
   }
-  const askers = asking(view);
+  const askers = waitingClients(view);
   // A client that reaches servers but gets no answer sends its command again, so some server always lacks the last one.
   const isBusy = askers.some((client) =>
     liveServers(view).some(({ address }) => view.isConnected(client, address)),
@@ -53,7 +53,7 @@ export function blocked(view: RaftView): string | undefined {
   const waiting = [...askers, ...(isBusy ? [] : laggards(view))];
   if (waiting.length === 0) return undefined;
   const near = helpful.filter((other) => waiting.some((one) => reaches(view, one, other)));
-  const disturbers = near.map((one) => disturberOf(view, one));
+  const disturbers = near.map((one) => disruptiveServer(view, one));
   if (near.length > 0)
     return disturbers.includes(undefined)
       ? undefined
@@ -63,7 +63,7 @@ export function blocked(view: RaftView): string | undefined {
 }
 
 /** Leaders that reach a majority, and servers that hear no leader and can be elected. */
-function whoCanHelp(view: RaftView): readonly Address[] {
+function serversThatCanProgress(view: RaftView): readonly Address[] {
   const live = liveServers(view);
   const needed = Math.floor(serversOf(view).length / 2) + 1;
   const leading = live.filter((one) => one.in('leader'));
@@ -95,7 +95,7 @@ function whoCanHelp(view: RaftView): readonly Address[] {
  * It forces the leader out again and again, perhaps before an entry is committed (Howard and Abraham 2020). Pre-vote,
  * check quorum and leases each prevent this.
  */
-function disturberOf(view: RaftView, leader: Address): Address | undefined {
+function disruptiveServer(view: RaftView, leader: Address): Address | undefined {
   const live = liveServers(view);
   const hears = (from: Address, to: Address): boolean => from === to || view.isConnected(from, to);
   const isDeaf = ({ address, context }: LiveServer): boolean =>

@@ -3,7 +3,13 @@
  * faults speaks of the coordinator as of the one that decides, which here is the last site, p3.
  */
 import type { Scenario } from '../../../../model/situation/scenario.ts';
-import { clear, crash, duplicatedMessages, faultFree, lostMessages } from '../../scenarios.ts';
+import {
+  crash,
+  duplicatedMessages,
+  faultFree,
+  fixedDelays,
+  lostMessages,
+} from '../../scenarios.ts';
 
 const allYes = { votes: 'yes', participants: 3 } as const;
 
@@ -12,55 +18,55 @@ export const scenarios = {
   'no-vote': {
     description: 'The last participant votes no, so that all votes have come to it in vain.',
     parameters: { votes: 'one-no' },
-    ...clear,
+    ...fixedDelays,
   },
   'coordinator-crash': {
     description: 'p3, which decides, dies before its COMMIT and stays down: all others block.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p3', 'before', 1, 'COMMIT')],
   },
   'coordinator-crash-and-return': {
     description: 'p3, which decides, dies before its COMMIT and comes back 500 ms later.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('p3', 'before', 1, 'COMMIT'), forMs: 500 }],
   },
   'coordinator-crash-undecided': {
     description: 'p3, which decides, dies before its commit record is written and comes back.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('p3', 'before', 1, 'commit'), forMs: 500 }],
   },
   'initiator-crash': {
     description: 'The coordinator dies in doubt: nobody needs it, and when it is back it asks.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('coordinator', 'after', 1, 'VOTE'), forMs: 500 }],
   },
   'one-informed': {
     description: 'p3, which decides, dies after its COMMIT: p2 passes it on, and all commit.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p3', 'after', 1, 'COMMIT')],
   },
   'informed-crash': {
     description: 'p3 dies after its COMMIT, and so does p2 before it passes it on: two block.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p3', 'after', 1, 'COMMIT'), crash('p2', 'after', 1, 'commit')],
   },
   'participant-crash-before-vote': {
     description:
       'p1 dies when the vote arrives: p2 and p3 abort, and the coordinator waits for p1.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [crash('p1', 'before', 1, 'VOTE')],
   },
   'participant-crash-prepared': {
     description: 'p1 dies in doubt and comes back 300 ms later: it asks p2, and commits.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('p1', 'after', 2, 'VOTE'), forMs: 300 }],
   },
   'lost-messages': lostMessages,
@@ -68,26 +74,26 @@ export const scenarios = {
   partition: {
     description: 'p3 is cut off while the decision is on its way back, for 700 ms.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['p3']], atMs: 52, forMs: 700 }],
   },
   'partition-unhealed': {
     description:
       'p3 is cut off while the decision is on its way, and the cut is never repaired: all others block.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['p3']], atMs: 52 }],
   },
   'false-suspicion': {
     description: 'p3 stands still with all votes in, for 600 ms: nobody may give it up.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'pause', node: 'p3', atMs: 46, forMs: 600 }],
   },
   'storage-loss': {
     description: 'p1 dies in doubt and comes back with an empty disk: it aborts.',
     parameters: allYes,
-    ...clear,
+    ...fixedDelays,
     faults: [{ ...crash('p1', 'after', 2, 'VOTE'), forMs: 300, loseDisk: true }],
   },
 } as const satisfies Record<string, Scenario>;

@@ -70,9 +70,13 @@ export const site = setup({
     returnAbort: emit(mark('returned', { decision: 'abort' })),
     passVote: emit(({ context }) => send(context.next, { type: 'VOTE' })),
     /** To the neighbours that it did not come from: back up the chain when it comes from the end. */
-    passCommit: emit(({ context, event }) => send(onwards(context, event), { type: 'COMMIT' })),
+    passCommit: emit(({ context, event }) =>
+      send(forwardTargets(context, event), { type: 'COMMIT' }),
+    ),
     /** A no is sent both ways: the sites before this one are in doubt, and those after it wait for a vote. */
-    passAbort: emit(({ context, event }) => send(onwards(context, event), { type: 'ABORT' })),
+    passAbort: emit(({ context, event }) =>
+      send(forwardTargets(context, event), { type: 'ABORT' }),
+    ),
     inquire: emit(({ context }) => send(context.asks, { type: 'INQUIRE' })),
     tellCommit: emit(({ event }) => send(senderOf(event), { type: 'COMMIT' })),
     tellAbort: emit(({ event }) => send(senderOf(event), { type: 'ABORT' })),
@@ -195,7 +199,7 @@ export const site = setup({
 });
 
 /** The neighbours except the one that the news came from. */
-function onwards({ previous, next }: SiteContext, event: Event): readonly Address[] {
+function forwardTargets({ previous, next }: SiteContext, event: Event): readonly Address[] {
   const from = senderOf(event);
   return [...previous, ...next].filter((neighbour) => neighbour !== from);
 }

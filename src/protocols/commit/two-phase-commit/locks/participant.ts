@@ -43,7 +43,7 @@ const openOf = (context: ParticipantContext, event: Event): Open | undefined =>
 const names = (context: ParticipantContext, isWanted: (open: Open) => boolean): string[] =>
   Object.entries(context.open).flatMap(([name, open]) => (isWanted(open) ? [name] : []));
 /** The transactions that have not voted and have sent nothing for a whole period of `doubt`. */
-const isForsaken = ({ prepared, aged }: Open): boolean => !prepared && aged;
+const isAbandoned = ({ prepared, aged }: Open): boolean => !prepared && aged;
 const withoutAll = (table: Table, transactions: readonly string[]): Table =>
   transactions.reduce(without, table);
 
@@ -154,7 +154,7 @@ export const participant = setup({
       }
     }),
     abortForsaken: enqueueActions(({ context, enqueue }) => {
-      const forsaken = names(context, isForsaken);
+      const forsaken = names(context, isAbandoned);
       enqueue.assign(({ context: table }) => withoutAll(table, forsaken));
       for (const transaction of forsaken) {
         const { coordinator = '' } = context.open[transaction] ?? {};

@@ -192,14 +192,14 @@ export const termination = alwaysPossible<LocksView>('AC5 termination', isQuiet,
 /** No coordinator waits for a participant that it reaches, and no transaction is in doubt or waits for a lock. */
 export function settled(view: LocksView): boolean {
   return (
-    coordinators(view).every((process) => !isAtWork(view, process)) &&
+    coordinators(view).every((process) => !isActive(view, process)) &&
     tables(view).every(
       ({ table }) => Object.keys(table.open).length === 0 && table.queue.length === 0,
     )
   );
 }
 
-function isAtWork(view: LocksView, process: ProcessView): boolean {
+function isActive(view: LocksView, process: ProcessView): boolean {
   if (!process.up || process.in('idle')) return false;
   const { awaiting } = process.context as CoordinatorContext;
   return !process.in('committing') || awaiting.some((one) => reaches(view, process.address, one));
@@ -207,7 +207,7 @@ function isAtWork(view: LocksView, process: ProcessView): boolean {
 
 /** Why locks may rightly stay: those in doubt reach no coordinator, and only they hold any. */
 export function blocked(view: LocksView): string | undefined {
-  if (coordinators(view).some((process) => isAtWork(view, process))) return undefined;
+  if (coordinators(view).some((process) => isActive(view, process))) return undefined;
   const held: string[] = [];
   for (const { address, table } of tables(view))
     for (const [transaction, { coordinator, prepared }] of Object.entries(table.open)) {

@@ -6,15 +6,15 @@ import { mark, send } from '../../../../model/machine/effects.ts';
 import type { StateMachine } from '../../key-value-store/state-machine.ts';
 import type { Entry } from '../messages.ts';
 import { entryAt, lastIndex } from './log.ts';
-import { base, type Seen, type ServerContext } from './state.ts';
+import { base, type RuleArgs, type ServerContext } from './state.ts';
 
-export const applyingGuards = {
-  hasUnapplied: ({ context: { applied, commit, log } }: Seen) =>
+export const applyGuards = {
+  hasUnapplied: ({ context: { applied, commit, log } }: RuleArgs) =>
     applied < Math.min(commit, lastIndex(log)),
 };
 
 /** The actions for one entry, the next one: mark it, answer its client (as leader), apply it. */
-export function applyingActions(machine: StateMachine) {
+export function applyActions(machine: StateMachine) {
   const outcome = (context: ServerContext) => {
     const entry = nextEntry(context);
     if (entry.type !== 'command')

@@ -3,33 +3,33 @@ import { mark, replaceRecords, send } from '../../../../model/machine/effects.ts
 import { noRound } from '../store/read-index.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './log.ts';
 import { recordsOf } from './persistence.ts';
-import { base, isMajority, others, type Seen, senderOf, termOf } from './state.ts';
+import { base, isMajority, peers, type RuleArgs, senderOf, termOf } from './state.ts';
 import { restartTimer } from './timers.ts';
 
-export const votingGuards = {
+export const electionGuards = {
   /** A server that sees a higher term adopts it and becomes a follower. */
-  isHigherTerm: ({ context, event }: Seen) => termOf(event) > context.term,
-  isCurrentTerm: ({ context, event }: Seen) => termOf(event) === context.term,
-  isLowerTerm: ({ context, event }: Seen) => termOf(event) < context.term,
+  isHigherTerm: ({ context, event }: RuleArgs) => termOf(event) > context.term,
+  isCurrentTerm: ({ context, event }: RuleArgs) => termOf(event) === context.term,
+  isLowerTerm: ({ context, event }: RuleArgs) => termOf(event) < context.term,
   /** The bounds of a check: the last term, and whose turn a term is. A run has neither. */
-  mayStand: ({ context: { self, term, lastTerm, standing } }: Seen) =>
+  mayStand: ({ context: { self, term, lastTerm, standing } }: RuleArgs) =>
     term < lastTerm && (standing.length === 0 || standing[term]?.includes(self) === true),
   /** At most one vote in a term, first come first served. */
-  hasVoteLeft: ({ context }: Seen) => context.votedFor === null,
+  hasVoteLeft: ({ context }: RuleArgs) => context.votedFor === null,
   /** The request came again: the answer may have been lost. */
-  hasVotedForSender: ({ context, event }: Seen) => context.votedFor === senderOf(event),
+  hasVotedForSender: ({ context, event }: RuleArgs) => context.votedFor === senderOf(event),
   /** The election restriction: no vote for a log that lacks what the voter's own may have committed. */
-  isUpToDate: ({ context, event }: Seen) =>
+  isUpToDate: ({ context, event }: RuleArgs) =>
     (event.type === 'RequestVote' || event.type === 'PreVote') &&
     isAtLeastAsUpToDate(event.last, lastPosition(context.log)),
-  isGranted: ({ event }: Seen) => event.type === 'Vote' && event.granted,
+  isGranted: ({ event }: RuleArgs) => event.type === 'Vote' && event.granted,
   /** A vote of an earlier term was for an earlier candidacy. */
-  isVoteOfThisTerm: ({ context, event }: Seen) =>
+  isVoteOfThisTerm: ({ context, event }: RuleArgs) =>
     event.type === 'Vote' && event.term === context.term,
-  hasMajority: ({ context }: Seen) => isMajority(context, context.votes),
+  hasMajority: ({ context }: RuleArgs) => isMajority(context, context.votes),
 };
 
-export const votingActions = {
+export const electionActions = {
   resetElectionTimer: restartTimer('electionTimeout', 'ELECTION_TIMEOUT'),
   stopElectionTimer: base.cancel('electionTimeout'),
   adoptTerm: base.assign(({ context, event }) => ({
@@ -63,7 +63,7 @@ export const votingActions = {
   })),
   markCandidate: base.emit(({ context: { term } }) => mark('candidate', { term })),
   requestVotes: base.emit(({ context }) =>
-    send(others(context), {
+    send(peers(context), {
       type: 'RequestVote' as const,
       term: context.term,
       last: lastPosition(context.log),

@@ -12,12 +12,12 @@ export function snapshotOf([first]: Log): Snapshot | undefined {
 }
 
 /** The index behind which the entries begin; 0 where nothing was compacted. */
-export function beginning(log: Log): number {
+export function snapshotIndex(log: Log): number {
   return snapshotOf(log)?.index ?? 0;
 }
 
 /** Where an index lies in the array. */
-function placeOf(log: Log, index: number): number {
+function offsetOf(log: Log, index: number): number {
   const snapshot = snapshotOf(log);
   return snapshot === undefined ? index - 1 : index - snapshot.index;
 }
@@ -34,13 +34,13 @@ export function lastPosition(log: Log): Position {
 
 /** The entry; undefined where the log does not reach, or has only the snapshot. */
 export function entryAt(log: Log, index: number): Entry | undefined {
-  const entry = log[placeOf(log, index)];
+  const entry = log[offsetOf(log, index)];
   return entry?.type === 'snapshot' ? undefined : entry;
 }
 
 /** The term of the entry, 0 of the beginning; undefined where the log does not reach or was compacted. */
 export function termAt(log: Log, index: number): number | undefined {
-  return index === 0 && snapshotOf(log) === undefined ? 0 : log[placeOf(log, index)]?.term;
+  return index === 0 && snapshotOf(log) === undefined ? 0 : log[offsetOf(log, index)]?.term;
 }
 
 export function positionAt(log: Log, index: number): Position {
@@ -49,7 +49,7 @@ export function positionAt(log: Log, index: number): Position {
 
 /** Whether the log is the same as any with that entry, up to it; a snapshot covers what was committed. */
 export function matches(log: Log, { index, term }: Position): boolean {
-  return index < beginning(log) || termAt(log, index) === term;
+  return index < snapshotIndex(log) || termAt(log, index) === term;
 }
 
 /** The entries from `index` on, `most` at most; what was compacted is not among them. */
@@ -58,18 +58,18 @@ export function entriesFrom(
   index: number,
   most = Number.POSITIVE_INFINITY,
 ): readonly Entry[] {
-  const first = placeOf(log, Math.max(index, beginning(log) + 1));
+  const first = offsetOf(log, Math.max(index, snapshotIndex(log) + 1));
   return log.slice(first, first + most) as readonly Entry[];
 }
 
 /** The log up to and with `index`. */
 export function upTo(log: Log, index: number): Log {
-  return index >= lastIndex(log) ? log : log.slice(0, placeOf(log, index) + 1);
+  return index >= lastIndex(log) ? log : log.slice(0, offsetOf(log, index) + 1);
 }
 
 /** Entries laid over the log behind `after`; what lies beyond them stays, and what is compacted too. */
-export function laidOver(log: Log, after: number, entries: readonly Entry[]): Log {
-  const covered = Math.max(0, beginning(log) - after);
+export function withEntries(log: Log, after: number, entries: readonly Entry[]): Log {
+  const covered = Math.max(0, snapshotIndex(log) - after);
   const rest = entriesFrom(log, after + entries.length + 1);
   return [...upTo(log, after + covered), ...entries.slice(covered), ...rest];
 }
@@ -91,7 +91,7 @@ export function firstConflict(
   after: number,
   entries: readonly Entry[],
 ): number | undefined {
-  const covered = beginning(log);
+  const covered = snapshotIndex(log);
   for (const [offset, { term }] of entries.entries()) {
     const index = after + 1 + offset;
     if (index <= covered) continue;
@@ -124,7 +124,7 @@ export function conflictAt(log: Log, previous: number): Conflict {
 }
 
 /** The next entry to send: after the leader's last entry of the conflicting term, or the index in the refusal. */
-export function afterConflict(log: Log, { index, term }: Conflict): number {
+export function nextIndexAfterConflict(log: Log, { index, term }: Conflict): number {
   if (term > 0)
     for (let own = lastIndex(log); own > 0; own--) {
       const ownTerm = termAt(log, own);

@@ -5,19 +5,27 @@
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import type { ServerRecord } from '../messages.ts';
-import { beginning, entriesFrom, type Log, laidOver, lastIndex, snapshotOf, upTo } from './log.ts';
+import {
+  entriesFrom,
+  type Log,
+  lastIndex,
+  snapshotIndex,
+  snapshotOf,
+  upTo,
+  withEntries,
+} from './log.ts';
 
 /** The durable state of a server. */
-export interface Durable {
+export interface PersistentState {
   readonly term: number;
   readonly votedFor: Address | null;
   readonly log: Log;
 }
 
 /** The records that say just this. */
-export function recordsOf({ term, votedFor, log }: Durable): readonly ServerRecord[] {
+export function recordsOf({ term, votedFor, log }: PersistentState): readonly ServerRecord[] {
   const snapshot = snapshotOf(log);
-  const after = beginning(log);
+  const after = snapshotIndex(log);
   const entries = entriesFrom(log, after + 1);
   return [
     { record: 'term', term, votedFor },
@@ -27,13 +35,16 @@ export function recordsOf({ term, votedFor, log }: Durable): readonly ServerReco
 }
 
 /** What the records say, on a disk that held `first` before any of them. */
-export function recovered(records: readonly ServerRecord[], first: Durable): Durable {
+export function recovered(
+  records: readonly ServerRecord[],
+  first: PersistentState,
+): PersistentState {
   let { term, votedFor } = first;
   let log = [...first.log];
   for (const one of records)
     if (one.record === 'term') ({ term, votedFor } = one);
     else if (one.record === 'snapshot') log = [one.snapshot];
     else if (one.after === lastIndex(log)) log.push(...one.entries);
-    else log = [...laidOver(upTo(log, one.after), one.after, one.entries)];
+    else log = [...withEntries(upTo(log, one.after), one.after, one.entries)];
   return { term, votedFor, log };
 }

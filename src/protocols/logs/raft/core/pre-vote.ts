@@ -5,32 +5,32 @@
 import { mark, send } from '../../../../model/machine/effects.ts';
 import { isByTransfer } from '../membership/leadership-transfer.ts';
 import { lastPosition } from './log.ts';
-import { base, isMajority, others, type Seen, senderOf, termOf } from './state.ts';
-import { restartTimer, waitForSilence } from './timers.ts';
+import { base, isMajority, peers, type RuleArgs, senderOf, termOf } from './state.ts';
+import { restartLeaderTimeout, restartTimer } from './timers.ts';
 
-const waitForQuorum = restartTimer('quorumTimeout', 'QUORUM_TIMEOUT');
+const restartQuorumTimeout = restartTimer('quorumTimeout', 'QUORUM_TIMEOUT');
 
-export const stabilityGuards = {
-  asksFirst: ({ context }: Seen) => context.preVote,
+export const preVoteGuards = {
+  asksFirst: ({ context }: RuleArgs) => context.preVote,
   /** Of the term that the pre-candidate would stand in, and still could. */
-  isPreVoteOfNextTerm: ({ context, event }: Seen) =>
+  isPreVoteOfNextTerm: ({ context, event }: RuleArgs) =>
     event.type === 'PreVoted' && event.granted && event.term === context.term + 1,
-  isPreVoteRefused: ({ event }: Seen) => event.type === 'PreVoted' && !event.granted,
+  isPreVoteRefused: ({ event }: RuleArgs) => event.type === 'PreVoted' && !event.granted,
   /** It has a leader: it is one, or has heard one within the shortest election timeout. */
-  hasLeader: ({ context }: Seen) => context.hearsLeader || context.leader === context.self,
+  hasLeader: ({ context }: RuleArgs) => context.hearsLeader || context.leader === context.self,
   /**
    * A server that hears a leader ignores candidates, except one to which the leader hands over; a leader that loses
    * its quorum steps down by itself. Leases rest on the same rule, and a leader gives its lease up before it hands over.
    */
-  ignoresCandidates: ({ context, event }: Seen) =>
+  ignoresCandidates: ({ context, event }: RuleArgs) =>
     (context.leaseMs > 0 || context.checkQuorum) &&
     !isByTransfer(event) &&
     (context.hearsLeader || context.leader === context.self),
-  isTooLate: ({ context, event }: Seen) => termOf(event) <= context.term,
-  hearsQuorum: ({ context }: Seen) => isMajority(context, [context.self, ...context.heard]),
+  isTooLate: ({ context, event }: RuleArgs) => termOf(event) <= context.term,
+  hearsQuorum: ({ context }: RuleArgs) => isMajority(context, [context.self, ...context.heard]),
 };
 
-export const stabilityActions = {
+export const preVoteActions = {
   askFirst: base.assign(({ context }) => ({
     votes: [context.self],
     leader: null,
@@ -38,7 +38,7 @@ export const stabilityActions = {
   })),
   markPreCandidate: base.emit(({ context }) => mark('pre-candidate', { term: context.term + 1 })),
   requestPreVotes: base.emit(({ context }) =>
-    send(others(context), {
+    send(peers(context), {
       type: 'PreVote' as const,
       term: context.term + 1,
       last: lastPosition(context.log),
@@ -54,13 +54,13 @@ export const stabilityActions = {
   hearLeader: base.enqueueActions(({ context, enqueue }) => {
     if (!context.preVote && !context.checkQuorum && context.leaseMs === 0) return;
     enqueue.assign({ hearsLeader: true });
-    enqueue(waitForSilence);
+    enqueue(restartLeaderTimeout);
   }),
   missLeader: base.assign({ hearsLeader: false }),
   watchQuorum: base.enqueueActions(({ context, enqueue }) => {
     if (!context.checkQuorum) return;
     enqueue.assign({ heard: [] });
-    enqueue(waitForQuorum);
+    enqueue(restartQuorumTimeout);
   }),
   noteHeard: base.assign(({ context: { checkQuorum, heard }, event }) =>
     checkQuorum && !heard.includes(senderOf(event))

@@ -2,27 +2,27 @@
 import { type Address, mark, send, write } from '../../../../model/machine/effects.ts';
 import { reachedByQuorum } from '../membership/configuration.ts';
 import type { Command, Entry, Message } from '../messages.ts';
-import { copied, stamp } from '../store/leases.ts';
+import { echoSentAt, stampSentAt } from '../store/leases.ts';
 import {
-  afterConflict,
-  beginning,
   conflictAt,
   entriesFrom,
   firstConflict,
   firstMissing,
-  laidOver,
   lastIndex,
   matches,
+  nextIndexAfterConflict,
   positionAt,
+  snapshotIndex,
   snapshotOf,
   termAt,
   upTo,
+  withEntries,
 } from './log.ts';
 import {
   base,
   configurationOf,
-  others,
-  type Seen,
+  peers,
+  type RuleArgs,
   type ServerContext,
   type ServerEvent,
   senderOf,
@@ -30,10 +30,10 @@ import {
 
 export const followerGuards = {
   /** The consistency check: the entry before the new ones is the leader's, or lies inside the snapshot. */
-  hasPrevious: ({ context, event }: Seen) =>
+  hasPrevious: ({ context, event }: RuleArgs) =>
     event.type === 'AppendEntries' && matches(context.log, event.previous),
   /** Some entry of the message is not in the log, so that the disk must know before the answer. */
-  bringsEntries: ({ context: { log }, event }: Seen) =>
+  bringsEntries: ({ context: { log }, event }: RuleArgs) =>
     event.type === 'AppendEntries' &&
     firstMissing(log, event.previous.index, event.entries) !== undefined,
 };
@@ -42,61 +42,62 @@ export const followerActions = {
   followLeader: base.assign(({ event }) => ({ leader: senderOf(event) })),
   /** One record for a cut and what follows it; entries that are there already are not written again. */
   forceEntries: base.emit(({ context: { log }, event }) => {
-    const { previous, entries } = appendOf(event);
+    const { previous, entries } = asAppendEntries(event);
     const first = firstMissing(log, previous.index, entries) ?? lastIndex(log) + 1;
     const missing = entries.slice(first - previous.index - 1);
     return write({ record: 'entries' as const, after: first - 1, entries: missing }, 'forced');
   }),
   /** Only what conflicts goes, with all behind it; a message that is short says nothing of what lies beyond. */
   truncateConflict: base.assign(({ context: { log }, event }) => {
-    const { previous, entries } = appendOf(event);
+    const { previous, entries } = asAppendEntries(event);
     const conflict = firstConflict(log, previous.index, entries);
     return conflict === undefined ? {} : { log: upTo(log, conflict - 1) };
   }),
   appendEntries: base.assign(({ context: { log }, event }) => {
-    const { previous, entries } = appendOf(event);
-    return { log: laidOver(log, previous.index, entries) };
+    const { previous, entries } = asAppendEntries(event);
+    return { log: withEntries(log, previous.index, entries) };
   }),
   /** No further than this message has verified: what lies beyond may be another leader's. */
   learnCommit: base.assign(({ context, event }) => {
-    const { commit } = appendOf(event);
-    return { commit: Math.max(context.commit, Math.min(commit, verifiedBy(event))) };
+    const { commit } = asAppendEntries(event);
+    return { commit: Math.max(context.commit, Math.min(commit, lastNewIndex(event))) };
   }),
   acknowledge: base.emit(({ context, event }) =>
     send(senderOf(event), {
       type: 'Appended' as const,
       term: context.term,
-      match: verifiedBy(event),
-      round: appendOf(event).round,
-      ...copied(event),
+      match: lastNewIndex(event),
+      round: asAppendEntries(event).round,
+      ...echoSentAt(event),
     }),
   ),
   refuseAppend: base.emit(({ context, event }) =>
     send(senderOf(event), {
       type: 'Refused' as const,
       term: context.term,
-      previous: appendOf(event).previous.index,
-      conflict: conflictAt(context.log, appendOf(event).previous.index),
-      round: appendOf(event).round,
-      ...copied(event),
+      previous: asAppendEntries(event).previous.index,
+      conflict: conflictAt(context.log, asAppendEntries(event).previous.index),
+      round: asAppendEntries(event).round,
+      ...echoSentAt(event),
     }),
   ),
 };
 
 export const leaderGuards = {
-  hasHeartbeat: ({ context }: Seen) => context.heartbeats,
+  hasHeartbeat: ({ context }: RuleArgs) => context.heartbeats,
   /** The disk is busy with earlier entries: what comes now is written with the next ones. */
-  isWriting: ({ context }: Seen) => context.saved < lastIndex(context.log),
-  hasWaiting: ({ context }: Seen) => context.waiting.length > 0,
+  isWriting: ({ context }: RuleArgs) => context.saved < lastIndex(context.log),
+  hasWaiting: ({ context }: RuleArgs) => context.waiting.length > 0,
   /** Something beyond the commit index is on the disks of a majority. */
-  isOnMajority: ({ context }: Seen) => majorityIndex(context) > context.commit,
+  isOnMajority: ({ context }: RuleArgs) => majorityIndex(context) > context.commit,
   /** Only entries of the leader's own term are committed by counting (5.4.2, figure 8). */
-  isOfOwnTerm: ({ context }: Seen) => termAt(context.log, majorityIndex(context)) === context.term,
+  isOfOwnTerm: ({ context }: RuleArgs) =>
+    termAt(context.log, majorityIndex(context)) === context.term,
   /** A refusal that a later acknowledgement has overtaken. */
-  isOvertaken: ({ context, event }: Seen) =>
+  isOvertaken: ({ context, event }: RuleArgs) =>
     event.type === 'Refused' && event.previous <= (context.match[event.from] ?? 0),
   /** The follower lacks entries that have not been sent to it: more than one message carries. */
-  leavesMore: ({ context: { log, next }, event }: Seen) =>
+  leavesMore: ({ context: { log, next }, event }: RuleArgs) =>
     event.type === 'Appended' && Math.max(next[event.from] ?? 1, event.match + 1) <= lastIndex(log),
 };
 
@@ -105,8 +106,8 @@ export const leaderActions = {
   lead: base.assign(({ context }) => ({
     leader: context.self,
     votes: [],
-    next: forEach(context, () => lastIndex(context.log) + 1),
-    match: forEach(context, () => 0),
+    next: mapPeers(context, () => lastIndex(context.log) + 1),
+    match: mapPeers(context, () => 0),
     saved: lastIndex(context.log),
   })),
   /** Entries before it can be committed only with an entry of this term (3.6.2). */
@@ -133,12 +134,14 @@ export const leaderActions = {
   countOwn: base.assign(({ context }) => ({ saved: lastIndex(context.log) })),
   /** To every other server what it may lack, or nothing: then it is a heartbeat. What is gone goes as a snapshot. */
   replicate: base.enqueueActions(({ context, event, enqueue }) => {
-    for (const peer of others(context)) enqueue.emit(messageFor({ context, event }, peer));
+    for (const peer of peers(context)) enqueue.emit(messageFor({ context, event }, peer));
   }),
   replicateToSender: base.emit((seen) => messageFor(seen, senderOf(seen.event))),
   /** Pipelining: what has been sent is not sent again until it is refused. */
   advanceAll: base.assign(({ context }) =>
-    context.pipelining ? { next: forEach(context, (peer) => nextAfterSending(context, peer)) } : {},
+    context.pipelining
+      ? { next: mapPeers(context, (peer) => nextAfterSending(context, peer)) }
+      : {},
   ),
   advanceSender: base.assign(({ context, event }) =>
     context.pipelining
@@ -161,7 +164,7 @@ export const leaderActions = {
   /** By the hint, but never behind what is known to be there. */
   backUp: base.assign(({ context: { log, match, next }, event }) => {
     if (event.type !== 'Refused') return {};
-    const hinted = Math.min(afterConflict(log, event.conflict), event.previous);
+    const hinted = Math.min(nextIndexAfterConflict(log, event.conflict), event.previous);
     return {
       next: { ...next, [event.from]: Math.max((match[event.from] ?? 0) + 1, hinted) },
     };
@@ -184,11 +187,11 @@ export function majorityIndex(context: ServerContext): number {
   );
 }
 
-function forEach(
+function mapPeers(
   context: ServerContext,
   value: (peer: Address) => number,
 ): Readonly<Record<Address, number>> {
-  return Object.fromEntries(others(context).map((peer) => [peer, value(peer)]));
+  return Object.fromEntries(peers(context).map((peer) => [peer, value(peer)]));
 }
 
 function appended(
@@ -207,7 +210,7 @@ function commandOf(event: ServerEvent): Command {
 }
 
 /** What a follower may lack, as the leader knows it. */
-export function messageFor({ context, event }: Seen, peer: Address) {
+export function messageFor({ context, event }: RuleArgs, peer: Address) {
   const { log, term, next, batch, commit, round } = context;
   const from = next[peer] ?? 1;
   const snapshot = snapshotOf(log);
@@ -217,7 +220,7 @@ export function messageFor({ context, event }: Seen, peer: Address) {
       term,
       snapshot,
       round: round.number,
-      ...stamp(context, event),
+      ...stampSentAt(context, event),
     } as const);
   return send(peer, {
     type: 'AppendEntries',
@@ -226,23 +229,23 @@ export function messageFor({ context, event }: Seen, peer: Address) {
     entries: entriesFrom(log, from, batch),
     commit,
     round: round.number,
-    ...stamp(context, event),
+    ...stampSentAt(context, event),
   } as const);
 }
 
 function nextAfterSending({ log, next, batch }: ServerContext, peer: Address): number {
   const from = next[peer] ?? 1;
-  const behind = from <= beginning(log) ? beginning(log) + 1 : from + batch;
+  const behind = from <= snapshotIndex(log) ? snapshotIndex(log) + 1 : from + batch;
   return Math.min(lastIndex(log) + 1, behind);
 }
 
-function appendOf(event: ServerEvent): Extract<Message, { readonly type: 'AppendEntries' }> {
+function asAppendEntries(event: ServerEvent): Extract<Message, { readonly type: 'AppendEntries' }> {
   if (event.type !== 'AppendEntries')
     throw new Error(`invariant broken: ${event.type} appends nothing`);
   return event;
 }
 
-function verifiedBy(event: ServerEvent): number {
-  const { previous, entries } = appendOf(event);
+function lastNewIndex(event: ServerEvent): number {
+  const { previous, entries } = asAppendEntries(event);
   return previous.index + entries.length;
 }

@@ -4,9 +4,9 @@ import type { PlainData } from '../../../../model/data/plain-data.ts';
 import type { Address, Effect, Received } from '../../../../model/machine/effects.ts';
 import { isQuorum, membersOf, newestConfiguration } from '../membership/configuration.ts';
 import type { Command, Message, Order, Read, ServerRecord } from '../messages.ts';
-import type { Durable } from './persistence.ts';
+import type { PersistentState } from './persistence.ts';
 
-export interface Progress {
+export interface CatchUpProgress {
   readonly round: number;
   /** The index that ends the round. */
   readonly goal: number;
@@ -17,7 +17,7 @@ export interface Progress {
 }
 
 /** The client that gets the result of an order; null for an operation of the server itself. */
-export interface Asker {
+export interface Requester {
   readonly client: Address | null;
   readonly serial: number;
 }
@@ -26,7 +26,7 @@ export interface Asker {
 export type Renewals = Readonly<Record<Address, number>>;
 
 /** A round of heartbeats that confirms leadership for some reads; none is under way where there are no reads. */
-export interface Round {
+export interface ReadRound {
   readonly number: number;
   /** What was committed when it began. */
   readonly index: number;
@@ -35,13 +35,13 @@ export interface Round {
 }
 
 /** A change that is not in the log yet: the newcomers are being brought up to date. */
-export interface Change extends Asker, Progress {
+export interface MembershipChange extends Requester, CatchUpProgress {
   readonly voters: readonly Address[];
   /** The future voters: they get entries, and do not count yet (4.2.1). */
   readonly newcomers: readonly Address[];
 }
 
-export interface Transfer extends Asker {
+export interface Transfer extends Requester {
   readonly to: Address;
   /** Whether TimeoutNow has been sent. */
   readonly isSent: boolean;
@@ -72,7 +72,7 @@ export interface ServerInput {
   /** In how many rounds a newcomer must catch up (4.2.1). */
   readonly catchUpRounds: number;
   /** What is on its disk. */
-  readonly durable: Durable;
+  readonly durable: PersistentState;
   /** Whether it has been up before. */
   readonly isRestarted?: boolean;
   /** The state machine before the first command. */
@@ -81,7 +81,7 @@ export interface ServerInput {
 
 export interface ServerContext
   extends Omit<ServerInput, 'durable' | 'initial' | 'isRestarted'>,
-    Durable {
+    PersistentState {
   /** The highest index known to be committed; volatile. */
   readonly commit: number;
   /** The highest index applied to `state`; volatile, as `state` is. */
@@ -108,11 +108,11 @@ export interface ServerContext
   readonly renewed: Renewals | null;
   /** As leader: reads that wait for a round to begin, and the round that is under way. */
   readonly reads: readonly Read[];
-  readonly round: Round;
+  readonly round: ReadRound;
   /** As leader: commands that wait for its disk, to be appended as one batch. */
   readonly waiting: readonly Command[];
   /** As leader: the change of membership that is being prepared. */
-  readonly change: Change | null;
+  readonly change: MembershipChange | null;
   /** As leader: to whom it hands over. */
   readonly transfer: Transfer | null;
 }
@@ -146,13 +146,13 @@ export const base = setup({
   },
 });
 
-export interface Seen {
+export interface RuleArgs {
   readonly context: ServerContext;
   readonly event: ServerEvent;
 }
 
 /** All other members of the newest configuration; for a leader also the newcomers. */
-export const others = (context: ServerContext): readonly Address[] => {
+export const peers = (context: ServerContext): readonly Address[] => {
   const { self, change } = context;
   const members = membersOf(configurationOf(context).voters);
   const newcomers = change?.newcomers.filter((one) => !members.includes(one)) ?? [];

@@ -21,4 +21,4 @@ export const restartTimer = (delay: Delay, type: Timeout['type']) =>
   });
 
 /** The leader was heard just now; it is missed when the shortest election timeout has passed without it. */
-export const waitForSilence = restartTimer('shortestTimeout', 'LEADER_SILENT');
+export const restartLeaderTimeout = restartTimer('shortestTimeout', 'LEADER_SILENT');

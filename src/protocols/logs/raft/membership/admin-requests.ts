@@ -4,11 +4,11 @@
  */
 
 import { type Address, mark, send } from '../../../../model/machine/effects.ts';
-import type { Asker } from '../core/state.ts';
+import type { Requester } from '../core/state.ts';
 import {
   base,
   configurationOf,
-  type Seen,
+  type RuleArgs,
   type ServerContext,
   type ServerEvent,
 } from '../core/state.ts';
@@ -17,9 +17,9 @@ import { isJoint, isVoter } from './configuration.ts';
 
 /** Result of an order: `done`, `refused` where it makes no sense, `given up` where it came to nothing. */
 export const orderGuards = {
-  isChangeOrder: ({ event }: Seen) => orderOf(event)?.kind !== 'transfer',
+  isChangeOrder: ({ event }: RuleArgs) => orderOf(event)?.kind !== 'transfer',
   /** The committed configuration is what was ordered, or this server leads as it was ordered to. */
-  isDone: ({ context, event }: Seen) => {
+  isDone: ({ context, event }: RuleArgs) => {
     const order = orderOf(event);
     if (order?.kind === 'transfer') return order.to === context.self;
     const { voters, index } = configurationOf(context);
@@ -27,7 +27,7 @@ export const orderGuards = {
     return index <= context.commit && !isJoint(voters) && isSameSet(ordered, voters[0] ?? []);
   },
   /** No voter would be left, or the server that is to lead is no voter. */
-  isSenseless: ({ context, event }: Seen) => {
+  isSenseless: ({ context, event }: RuleArgs) => {
     const order = orderOf(event);
     return order?.kind === 'transfer'
       ? !isVoter(configurationOf(context).voters, order.to)
@@ -37,8 +37,8 @@ export const orderGuards = {
 
 export const orderActions = {
   markOrdered: base.emit(({ event }) => mark('ordered', { order: { ...orderOf(event) } })),
-  answerDone: base.emit(({ event }) => answer(askerOf(event), 'done')),
-  refuseOrder: base.emit(({ event }) => answer(askerOf(event), 'refused')),
+  answerDone: base.emit(({ event }) => adminResponse(requesterOf(event), 'done')),
+  refuseOrder: base.emit(({ event }) => adminResponse(requesterOf(event), 'refused')),
 };
 
 /** In a leader, of an administrator's message as of an operation of the environment. */
@@ -47,11 +47,14 @@ export const orderTransitions = [
   { guard: 'isSenseless', actions: 'refuseOrder' },
 ] as const;
 
-export function answer({ client, serial }: Asker, result: 'done' | 'refused' | 'given up') {
+export function adminResponse(
+  { client, serial }: Requester,
+  result: 'done' | 'refused' | 'given up',
+) {
   return send(client === null ? [] : [client], { type: 'Response' as const, serial, result });
 }
 
-export function askerOf(event: ServerEvent): Asker {
+export function requesterOf(event: ServerEvent): Requester {
   return event.type === 'Order'
     ? { client: event.from, serial: event.serial }
     : { client: null, serial: 0 };

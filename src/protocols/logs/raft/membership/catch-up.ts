@@ -5,21 +5,21 @@
  */
 
 import { lastIndex } from '../core/log.ts';
-import type { Progress } from '../core/state.ts';
-import { base, type Seen, type ServerContext } from '../core/state.ts';
+import type { CatchUpProgress } from '../core/state.ts';
+import { base, type RuleArgs, type ServerContext } from '../core/state.ts';
 import { restartTimer } from '../core/timers.ts';
-import { answer } from './admin-requests.ts';
+import { adminResponse } from './admin-requests.ts';
 
-export const noCatchUp: Progress = { round: 1, goal: 0, isSlow: false, reached: 0 };
+export const noCatchUp: CatchUpProgress = { round: 1, goal: 0, isSlow: false, reached: 0 };
 
 export const catchUpGuards = {
-  isRoundOver: ({ context: { change, match } }: Seen) =>
+  isRoundOver: ({ context: { change, match } }: RuleArgs) =>
     change?.newcomers.every((one) => (match[one] ?? 0) >= change.goal) === true,
-  wasRoundSlow: ({ context }: Seen) => context.change?.isSlow === true,
-  hasRoundsLeft: ({ context: { change, catchUpRounds } }: Seen) =>
+  wasRoundSlow: ({ context }: RuleArgs) => context.change?.isSlow === true,
+  hasRoundsLeft: ({ context: { change, catchUpRounds } }: RuleArgs) =>
     change !== null && change.round < catchUpRounds,
   /** Nothing has come since the timer was last set: they are down, or cut off. */
-  standStill: ({ context }: Seen) => reachedBy(context) === context.change?.reached,
+  standStill: ({ context }: RuleArgs) => newcomerProgress(context) === context.change?.reached,
 };
 
 export const catchUpActions = {
@@ -28,18 +28,18 @@ export const catchUpActions = {
   noteSlowRound: base.assign(({ context }) =>
     context.change === null
       ? {}
-      : { change: { ...context.change, isSlow: true, reached: reachedBy(context) } },
+      : { change: { ...context.change, isSlow: true, reached: newcomerProgress(context) } },
   ),
   beginCatchUpRound: base.assign(({ context }) => {
     const { change, log } = context;
     if (change === null) return {};
-    const reached = reachedBy(context);
+    const reached = newcomerProgress(context);
     return {
       change: { ...change, round: change.round + 1, goal: lastIndex(log), isSlow: false, reached },
     };
   }),
   answerGivenUp: base.emit(({ context: { change } }) =>
-    answer(change ?? { client: null, serial: 0 }, 'given up'),
+    adminResponse(change ?? { client: null, serial: 0 }, 'given up'),
   ),
 };
 
@@ -49,6 +49,6 @@ export const catchUpTransitions = [
   { actions: ['noteSlowRound', 'watchCatchUp'] },
 ] as const;
 
-function reachedBy({ change, match }: ServerContext): number {
+function newcomerProgress({ change, match }: ServerContext): number {
   return (change?.newcomers ?? []).reduce((sum, one) => sum + (match[one] ?? 0), 0);
 }

@@ -3,7 +3,7 @@
  * any change it is the servers that the cluster began with, as if by a committed entry before the first.
  */
 import type { Address } from '../../../../model/machine/effects.ts';
-import { beginning, type Log, snapshotOf } from '../core/log.ts';
+import { type Log, snapshotIndex, snapshotOf } from '../core/log.ts';
 import type { Voters } from '../messages.ts';
 
 export interface Configuration {
@@ -12,17 +12,17 @@ export interface Configuration {
   readonly index: number;
 }
 
-const found = new WeakMap<Log, Configuration | null>();
-const firsts = new WeakMap<readonly Address[], Configuration>();
+const newestByLog = new WeakMap<Log, Configuration | null>();
+const initialByServers = new WeakMap<readonly Address[], Configuration>();
 
 /** The newest one in the log, committed or not, or the one that the cluster began with. */
 export function newestConfiguration(log: Log, first: readonly Address[]): Configuration {
-  let newest = found.get(log);
+  let newest = newestByLog.get(log);
   if (newest === undefined) {
     newest = configurationUpTo(log, Number.POSITIVE_INFINITY) ?? null;
-    found.set(log, newest);
+    newestByLog.set(log, newest);
   }
-  return newest ?? firstConfiguration(first);
+  return newest ?? initialConfiguration(first);
 }
 
 /** The one before the newest in the log: in force until the newest is known to be committed, as far as others know. */
@@ -31,7 +31,7 @@ export function configurationBefore(
   first: readonly Address[],
   index: number,
 ): Configuration {
-  return configurationUpTo(log, index - 1) ?? firstConfiguration(first);
+  return configurationUpTo(log, index - 1) ?? initialConfiguration(first);
 }
 
 /** The voters that a snapshot up to `index` must remember; undefined before any change. */
@@ -39,18 +39,18 @@ export function votersUpTo(log: Log, index: number): Voters | undefined {
   return configurationUpTo(log, index)?.voters;
 }
 
-function firstConfiguration(servers: readonly Address[]): Configuration {
-  let first = firsts.get(servers);
+function initialConfiguration(servers: readonly Address[]): Configuration {
+  let first = initialByServers.get(servers);
   if (first === undefined) {
     first = { voters: [servers], index: 0 };
-    firsts.set(servers, first);
+    initialByServers.set(servers, first);
   }
   return first;
 }
 
 function configurationUpTo(log: Log, most: number): Configuration | undefined {
   const snapshot = snapshotOf(log);
-  const offset = snapshot === undefined ? 1 : beginning(log);
+  const offset = snapshot === undefined ? 1 : snapshotIndex(log);
   for (let place = Math.min(log.length - 1, most - offset); place >= 0; place--) {
     const entry = log[place];
     if (entry?.type === 'configuration') return { voters: entry.voters, index: place + offset };

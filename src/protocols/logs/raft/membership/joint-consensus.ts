@@ -4,12 +4,12 @@
  */
 
 import { entryAt } from '../core/log.ts';
-import { base, configurationOf, type Seen } from '../core/state.ts';
+import { base, configurationOf, type RuleArgs } from '../core/state.ts';
 import { isJoint } from './configuration.ts';
 import { withConfiguration } from './single-server.ts';
 
 export const jointGuards = {
-  isJoint: ({ context }: Seen) => isJoint(configurationOf(context).voters),
+  isJoint: ({ context }: RuleArgs) => isJoint(configurationOf(context).voters),
 };
 
 export const jointActions = {

@@ -5,17 +5,17 @@
  */
 import { mark, send } from '../../../../model/machine/effects.ts';
 import { lastIndex, lastPosition } from '../core/log.ts';
-import { base, others, type Seen, type ServerEvent } from '../core/state.ts';
+import { base, peers, type RuleArgs, type ServerEvent } from '../core/state.ts';
 import { restartTimer } from '../core/timers.ts';
-import { answer, askerOf, orderOf } from './admin-requests.ts';
+import { adminResponse, orderOf, requesterOf } from './admin-requests.ts';
 
 export const transferGuards = {
-  isTransferOrder: ({ event }: Seen) => orderOf(event)?.kind === 'transfer',
+  isTransferOrder: ({ event }: RuleArgs) => orderOf(event)?.kind === 'transfer',
   /** Requests that come meanwhile are not taken: the target would never have all. */
-  isTransferring: ({ context }: Seen) => context.transfer !== null,
-  mayBeginTransfer: ({ context }: Seen) => context.transfer === null && context.change === null,
+  isTransferring: ({ context }: RuleArgs) => context.transfer !== null,
+  mayBeginTransfer: ({ context }: RuleArgs) => context.transfer === null && context.change === null,
   /** Told earlier, it would stand with a log that others do not vote for. */
-  isTargetUpToDate: ({ context: { transfer, match, log, waiting } }: Seen) =>
+  isTargetUpToDate: ({ context: { transfer, match, log, waiting } }: RuleArgs) =>
     transfer !== null &&
     !transfer.isSent &&
     waiting.length === 0 &&
@@ -26,7 +26,7 @@ export const transferActions = {
   beginTransfer: base.assign(({ event }) => {
     const order = orderOf(event);
     return order?.kind === 'transfer'
-      ? { transfer: { to: order.to, isSent: false, ...askerOf(event) } }
+      ? { transfer: { to: order.to, isSent: false, ...requesterOf(event) } }
       : {};
   }),
   watchTransfer: restartTimer('transferTimeout', 'TRANSFER_TIMEOUT'),
@@ -41,12 +41,12 @@ export const transferActions = {
     mark('transfer given up', { to: transfer?.to ?? '' }),
   ),
   answerTransferGivenUp: base.emit(({ context: { transfer } }) =>
-    answer(transfer ?? { client: null, serial: 0 }, 'given up'),
+    adminResponse(transfer ?? { client: null, serial: 0 }, 'given up'),
   ),
   endTransfer: base.assign({ transfer: null }),
   /** A server that hears the leader votes only for the candidate that this leader has chosen. */
   requestVotesAtOnce: base.emit(({ context }) =>
-    send(others(context), {
+    send(peers(context), {
       type: 'RequestVote' as const,
       term: context.term,
       last: lastPosition(context.log),

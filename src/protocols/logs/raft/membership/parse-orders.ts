@@ -8,10 +8,10 @@ import type { Order } from '../messages.ts';
  * Orders one after the other from a text such as `+s4 -s1 =s3,s4,s5 >s2`: add s4, remove s1, replace all voters,
  * hand over to s2. With `s1:` before it only that server is asked, where servers are asked themselves.
  */
-export function ordersFrom(text: string, servers: readonly Address[]): readonly Ordered[] {
+export function parseOrders(text: string, servers: readonly Address[]): readonly ParsedOrder[] {
   return text.trim().split(/\s+/).filter(Boolean).map(ordered);
 
-  function ordered(word: string): Ordered {
+  function ordered(word: string): ParsedOrder {
     const [, at, sign, names = ''] = /^(?:(\w+):)?([-+=>])([\w,]+)$/.exec(word) ?? [];
     if (sign === undefined)
       throw new UserMistake(
@@ -40,7 +40,7 @@ export function ordersFrom(text: string, servers: readonly Address[]): readonly 
 }
 
 /** An order, and the only server that is asked, if it is said. */
-export interface Ordered {
+export interface ParsedOrder {
   readonly at: Address | undefined;
   readonly order: Order;
 }

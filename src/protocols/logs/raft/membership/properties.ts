@@ -100,7 +100,7 @@ function hasOrder({ address, context }: LiveServer): boolean {
   return change !== null || transfer !== null || isJoint(voters) || !isVoter(voters, address);
 }
 
-export const ordersEnd = alwaysPossible<RaftView>(
+export const adminRequestsComplete = alwaysPossible<RaftView>(
   'orders end',
   (view) => !leadersOf(view).some(hasOrder),
   {
@@ -112,7 +112,7 @@ export const ordersEnd = alwaysPossible<RaftView>(
 );
 
 /** Leaders that hand over to a server that is up, before anybody has gone on to a later term. */
-function isHandingOver(view: RaftView): boolean {
+function isTransferringLeadership(view: RaftView): boolean {
   const live = liveServers(view);
   const quorum = quorumOfAll(view) ?? [];
   return leadersOf(view).some(
@@ -123,14 +123,14 @@ function isHandingOver(view: RaftView): boolean {
   );
 }
 
-export const canHandOver = alwaysPossible<RaftView>(
+export const transferCanComplete = alwaysPossible<RaftView>(
   'leadership transfer',
   ({ observed: { leaders }, parameters: { orders } }) =>
     Object.values(leaders).some((leader) => String(orders).includes(`>${leader}`)),
   {
     description:
       'A leader that hands over can get its target elected though no timer fires but heartbeats (dissertation 3.10).',
-    from: (view) => hasTermLeft(view) && isHandingOver(view),
+    from: (view) => hasTermLeft(view) && isTransferringLeadership(view),
     without: (decision) =>
       decision.type === 'restart' ||
       decision.type === 'mend' ||

@@ -3,7 +3,7 @@ import { constant } from '../../../../model/data/distribution.ts';
 import type { Scenario } from '../../../../model/situation/scenario.ts';
 
 /** 10 ms a message, 5 ms a forced write; s1 leads first, then s2 and so on, at the earliest. */
-const clear = {
+const fixedDelays = {
   latency: constant(10),
   forceLatency: constant(5),
   think: constant(400),
@@ -18,56 +18,56 @@ const unguarded = { preVote: false, checkQuorum: false } as const;
 export const membershipScenarios = {
   'fault-free': {
     description: 'Nothing fails: a server joins, the leader leaves, another one is asked to lead.',
-    ...clear,
+    ...fixedDelays,
     horizonMs: 15_000,
   },
   'server-added': {
     description: 'A newcomer catches up, without a vote, and then votes.',
     parameters: { ...inTurn, orders: '+s4', commands: 3 },
-    ...clear,
+    ...fixedDelays,
   },
   'leader-removed': {
     description:
       'The leader replicates the entry that removes it, does not count itself, and goes.',
     parameters: { ...inTurn, orders: '-s1' },
-    ...clear,
+    ...fixedDelays,
   },
   'three-to-five': {
     description: 'Two servers are added one after the other, then two removed.',
     parameters: { ...inTurn, orders: '+s4 +s5 -s3 -s2', commands: 4 },
-    ...clear,
+    ...fixedDelays,
   },
   'newcomer-unreachable': {
     description: 'A newcomer does not answer: the change is given up, and nobody has waited.',
     parameters: { ...inTurn, orders: '+s4', commands: 3 },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'crash', node: 's4', atMs: 10 }],
   },
   'newcomer-by-snapshot': {
     description: 'A newcomer gets a snapshot, and with it who votes.',
     parameters: { ...inTurn, orders: '-s3 +s4 +s5', commands: 4, snapshotEvery: 2 },
-    ...clear,
+    ...fixedDelays,
   },
   'removed-server-disrupts': {
     description:
       'Without pre-vote and check quorum a removed server, which is not told, forces out leaders.',
     parameters: { ...unguarded, ...removedStands, orders: '-s3', commands: 3 },
-    ...clear,
+    ...fixedDelays,
   },
   'removed-server-ignored': {
     description: 'With both nobody heeds it.',
     parameters: { ...removedStands, orders: '-s3', commands: 3 },
-    ...clear,
+    ...fixedDelays,
   },
   'joint-consensus': {
     description: 'From s1, s2, s3 to s3, s4, s5 at once, with majorities of both in between.',
     parameters: { standing: 's1 s2,s4 s2,s5 s2,s3', orders: '=s3,s4,s5', commands: 3 },
-    ...clear,
+    ...fixedDelays,
   },
   'leader-crash-while-joint': {
     description: 'The leader dies when all have the joint configuration: the next one ends it.',
     parameters: { ...inTurn, orders: '=s2,s3,s4' },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'crash', node: 's1', atMs: 640 }],
   },
   'disjoint-majorities': {
@@ -86,7 +86,7 @@ export const membershipScenarios = {
       electionMaxMs: 150,
       ...unguarded,
     },
-    ...clear,
+    ...fixedDelays,
     think: constant(1),
     horizonMs: 2000,
     // s3 has its votes, and reaches s4 alone; so does s1 with s2.
@@ -95,18 +95,18 @@ export const membershipScenarios = {
   'leadership-transfer': {
     description: 'The leader brings s2 up to date and has it stand at once.',
     parameters: { ...inTurn, orders: '>s2' },
-    ...clear,
+    ...fixedDelays,
   },
   'transfer-given-up': {
     description: 'The target is cut off: after an election timeout the leader goes on.',
     parameters: { ...inTurn, orders: '>s2', commands: 3 },
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['s2']], atMs: 350, forMs: 1000 }],
   },
   'no-quorum': {
     description: 'Two of three members die: nothing is committed, though two other servers are up.',
     parameters: { ...inTurn, orders: '+s4' },
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 's2', atMs: 350 },
       { fault: 'crash', node: 's3', atMs: 350 },
@@ -114,7 +114,7 @@ export const membershipScenarios = {
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first two seconds.',
-    ...clear,
+    ...fixedDelays,
     horizonMs: 15_000,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 2000 }],
   },
@@ -122,7 +122,7 @@ export const membershipScenarios = {
     description:
       'Two of three lose their disks and, with them, what they had acknowledged: beyond what is claimed.',
     parameters: { ...inTurn, orders: '+s4' },
-    ...clear,
+    ...fixedDelays,
     faults: [
       { fault: 'crash', node: 's2', atMs: 1000, forMs: 50, loseDisk: true },
       { fault: 'crash', node: 's3', atMs: 1000, forMs: 50, loseDisk: true },

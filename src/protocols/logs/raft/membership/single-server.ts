@@ -5,9 +5,15 @@
 import type { Address } from '../../../../model/machine/effects.ts';
 import { mark } from '../../../../model/machine/effects.ts';
 import { entryAt, lastIndex } from '../core/log.ts';
-import { type Asker, base, configurationOf, type Seen, type ServerContext } from '../core/state.ts';
+import {
+  base,
+  configurationOf,
+  type Requester,
+  type RuleArgs,
+  type ServerContext,
+} from '../core/state.ts';
 import type { Entry, Voters } from '../messages.ts';
-import { askerOf, orderedVoters, orderOf } from './admin-requests.ts';
+import { orderedVoters, orderOf, requesterOf } from './admin-requests.ts';
 import { noCatchUp } from './catch-up.ts';
 import { configurationBefore, isJoint, isVoter } from './configuration.ts';
 
@@ -16,26 +22,28 @@ export const membershipGuards = {
    * A newcomer does not stand for election, nor does a server that knows that its removal is committed. A removed
    * server that does not know it must stand: perhaps only its log is up to date enough to win (4.2.2).
    */
-  isElectable: ({ context }: Pick<Seen, 'context'>) => {
+  isElectable: ({ context }: Pick<RuleArgs, 'context'>) => {
     const { self, log, servers, commit } = context;
     const newest = configurationOf(context);
     if (isVoter(newest.voters, self)) return true;
     if (newest.index <= commit) return false;
     return isVoter(configurationBefore(log, servers, newest.index).voters, self);
   },
-  mayBeginChange: ({ context: { change, transfer } }: Seen) => change === null && transfer === null,
-  bringsNewcomers: ({ context, event }: Seen) => newcomersOf(context, event).length > 0,
-  hasChange: ({ context }: Seen) => context.change !== null,
+  mayBeginChange: ({ context: { change, transfer } }: RuleArgs) =>
+    change === null && transfer === null,
+  bringsNewcomers: ({ context, event }: RuleArgs) => newcomersOf(context, event).length > 0,
+  hasChange: ({ context }: RuleArgs) => context.change !== null,
   /** One uncommitted configuration at a time: majorities of it and of the next but one need not meet (4.1). */
-  isConfigurationCommitted: ({ context }: Seen) => configurationOf(context).index <= context.commit,
+  isConfigurationCommitted: ({ context }: RuleArgs) =>
+    configurationOf(context).index <= context.commit,
   /** All that one entry may do without a joint configuration. */
-  isOneServer: ({ context }: Seen) => {
+  isOneServer: ({ context }: RuleArgs) => {
     const now = configurationOf(context).voters.at(-1) ?? [];
     const voters = context.change?.voters ?? [];
     return differenceOf(now, voters) + differenceOf(voters, now) <= 1;
   },
   /** A leader that is removed leads until its removal is committed (4.2.2). */
-  isRemoved: ({ context }: Seen) => {
+  isRemoved: ({ context }: RuleArgs) => {
     const { voters, index } = configurationOf(context);
     return index <= context.commit && !isJoint(voters) && !isVoter(voters, context.self);
   },
@@ -46,7 +54,7 @@ export const membershipActions = {
     change: {
       voters: orderedVoters(context, orderOf(event)),
       newcomers: newcomersOf(context, event),
-      ...askerOf(event),
+      ...requesterOf(event),
       ...noCatchUp,
       goal: lastIndex(context.log),
     },
@@ -67,12 +75,12 @@ export const membershipActions = {
 export function withConfiguration(
   { log, term }: ServerContext,
   voters: Voters,
-  { client, serial }: Asker,
+  { client, serial }: Requester,
 ): ServerContext['log'] {
   return [...log, { term, type: 'configuration', voters, client, serial } satisfies Entry];
 }
 
-function newcomersOf(context: ServerContext, event: Seen['event']): readonly Address[] {
+function newcomersOf(context: ServerContext, event: RuleArgs['event']): readonly Address[] {
   const { voters } = configurationOf(context);
   return orderedVoters(context, orderOf(event)).filter((server) => !isVoter(voters, server));
 }

@@ -4,7 +4,7 @@ import { integer } from '../../../../model/data/parameters.ts';
 import type { Address } from '../../../../model/machine/effects.ts';
 import { defineProcess, replicate } from '../../../../model/machine/process.ts';
 import { defineSystem, variant } from '../../../../model/system/system.ts';
-import { livesOf } from '../../incarnations.ts';
+import { withIncarnations } from '../../incarnations.ts';
 import { logOnly } from '../../key-value-store/state-machine.ts';
 import { client } from '../client.ts';
 import { clusterParameters, raftServers, serverNames } from '../cluster.ts';
@@ -18,12 +18,12 @@ import {
   logMatching,
   stateMachineSafety,
 } from '../properties.ts';
-import { ordersFrom } from './parse-orders.ts';
+import { parseOrders } from './parse-orders.ts';
 import {
-  canHandOver,
+  adminRequestsComplete,
   durabilityOverConfigurations,
-  ordersEnd,
   progressOverConfigurations,
+  transferCanComplete,
 } from './properties.ts';
 import { membershipScenarios } from './scenarios.ts';
 import { blocked, settled } from './waiting.ts';
@@ -79,7 +79,7 @@ export const raftMembers = defineSystem({
   nodes: (parameters) => {
     const { servers, members, catchUpRounds, administrators, clients, commands } = parameters;
     const names = serverNames(servers);
-    const orders = ordersFrom(parameters.orders, names);
+    const orders = parseOrders(parameters.orders, names);
     const asked = (who: string) =>
       Array.from({ length: commands }, (_, index) => `${who}.${index + 1}`);
     const askedItself = (self: Address): readonly ServerEvent[] => [
@@ -91,7 +91,7 @@ export const raftMembers = defineSystem({
     const asks = (operations: Parameters<typeof defineProcess>[0]['operations']) =>
       defineProcess({
         machine: client,
-        ...livesOf({ servers: names, sessions: false }),
+        ...withIncarnations({ servers: names, sessions: false }),
         delays: { patience: constant(parameters.electionMaxMs) },
         operations: operations as never,
       });
@@ -119,8 +119,8 @@ export const raftMembers = defineSystem({
     stateMachineSafety,
     durabilityOverConfigurations,
     progressOverConfigurations,
-    ordersEnd,
-    canHandOver,
+    adminRequestsComplete,
+    transferCanComplete,
   ],
   settled,
   blocked,

@@ -1,14 +1,14 @@
 /** When a run with changing members has nothing left to wait for, and when it rightly waits. */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { liveServers, type RaftView, serversOf } from '../observer.ts';
-import { isAsker, reaches } from '../quorum.ts';
+import { isRequester, reaches } from '../quorum.ts';
 import { isVoter } from './configuration.ts';
 import { appliedConfiguration, quorumOfAll } from './properties.ts';
 import { membershipGuards } from './single-server.ts';
 
 /** Clients and administrator have their answers; without any, something has been committed. */
 export function settled({ all, observed }: RaftView): boolean {
-  const askers = all.filter(({ address }) => isAsker(address));
+  const askers = all.filter(({ address }) => isRequester(address));
   if (askers.length === 0) return Object.keys(observed.entries).length > 0;
   return askers.every((asker) => !asker.up || asker.in('idle'));
 }
@@ -25,14 +25,14 @@ export function blocked(view: RaftView): string | undefined {
   const up = view.all.filter((one) => one.up);
   const cutOff = up.find(({ address }) => !live.every((server) => reaches(view, address, server)));
   if (cutOff !== undefined) return `${cutOff.address} does not reach every server`;
-  const removed = disturberOf(view);
+  const removed = disruptiveServer(view);
   return removed === undefined
     ? undefined
     : `${removed} does not know that it was removed and forces out leaders by ever higher terms`;
 }
 
 /** Without pre-vote and check quorum: a removed server that does not know of its removal (4.2.3). */
-function disturberOf(view: RaftView): Address | undefined {
+function disruptiveServer(view: RaftView): Address | undefined {
   const { preVote, checkQuorum } = view.parameters;
   if (preVote === true || checkQuorum === true) return undefined;
   const { voters } = appliedConfiguration(view);

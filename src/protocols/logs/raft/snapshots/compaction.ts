@@ -3,20 +3,20 @@
  * leader sends that to a follower which lacks what the leader has no more. A snapshot goes whole, in one message.
  */
 import { mark, send } from '../../../../model/machine/effects.ts';
-import { beginning, compacted, conflictAt, termAt } from '../core/log.ts';
-import { base, type Seen, type ServerEvent, senderOf } from '../core/state.ts';
+import { compacted, conflictAt, snapshotIndex, termAt } from '../core/log.ts';
+import { base, type RuleArgs, type ServerEvent, senderOf } from '../core/state.ts';
 import { votersUpTo } from '../membership/configuration.ts';
 import type { Message, Snapshot } from '../messages.ts';
-import { copied } from '../store/leases.ts';
+import { echoSentAt } from '../store/leases.ts';
 
 export const snapshotGuards = {
-  isSnapshotDue: ({ context: { applied, log, snapshotEvery } }: Seen) =>
-    snapshotEvery > 0 && applied - beginning(log) >= snapshotEvery,
+  isSnapshotDue: ({ context: { applied, log, snapshotEvery } }: RuleArgs) =>
+    snapshotEvery > 0 && applied - snapshotIndex(log) >= snapshotEvery,
   /** It covers nothing that is not known to be committed here: a state machine never moves back. */
-  isStaleSnapshot: ({ context, event }: Seen) =>
+  isStaleSnapshot: ({ context, event }: RuleArgs) =>
     event.type === 'InstallSnapshot' && event.snapshot.index <= context.commit,
   /** The log has the last entry that the snapshot covers, so that what follows may have been acknowledged. */
-  hasLastOfSnapshot: ({ context, event }: Seen) =>
+  hasLastOfSnapshot: ({ context, event }: RuleArgs) =>
     event.type === 'InstallSnapshot' &&
     termAt(context.log, event.snapshot.index) === event.snapshot.term,
 };
@@ -35,42 +35,44 @@ export const snapshotActions = {
     return { log: compacted(log, snapshot) };
   }),
   keepSuffix: base.assign(({ context: { log }, event }) => ({
-    log: compacted(log, snapshotFrom(event).snapshot),
+    log: compacted(log, asInstallSnapshot(event).snapshot),
   })),
-  dropLog: base.assign(({ event }) => ({ log: [snapshotFrom(event).snapshot] })),
+  dropLog: base.assign(({ event }) => ({ log: [asInstallSnapshot(event).snapshot] })),
   loadState: base.assign(({ event }) => {
-    const { index, state } = snapshotFrom(event).snapshot;
+    const { index, state } = asInstallSnapshot(event).snapshot;
     return { state, applied: index, commit: index };
   }),
   /** Before it is forced: a crash that loses the snapshot also loses all records after it. */
   markInstalled: base.emit(({ event }) =>
-    mark('installed', { index: snapshotFrom(event).snapshot.index }),
+    mark('installed', { index: asInstallSnapshot(event).snapshot.index }),
   ),
   /** As after AppendEntries: the log is the leader's up to there, and durable. */
   acknowledgeSnapshot: base.emit(({ context, event }) =>
     send(senderOf(event), {
       type: 'Appended' as const,
       term: context.term,
-      match: snapshotFrom(event).snapshot.index,
-      round: snapshotFrom(event).round,
-      ...copied(event),
+      match: asInstallSnapshot(event).snapshot.index,
+      round: asInstallSnapshot(event).round,
+      ...echoSentAt(event),
     }),
   ),
   /** Only to tell the higher term. */
   refuseSnapshot: base.emit(({ context, event }) => {
-    const { snapshot, round } = snapshotFrom(event);
+    const { snapshot, round } = asInstallSnapshot(event);
     return send(senderOf(event), {
       type: 'Refused' as const,
       term: context.term,
       previous: snapshot.index,
       conflict: conflictAt(context.log, snapshot.index),
       round,
-      ...copied(event),
+      ...echoSentAt(event),
     });
   }),
 };
 
-function snapshotFrom(event: ServerEvent): Extract<Message, { readonly type: 'InstallSnapshot' }> {
+function asInstallSnapshot(
+  event: ServerEvent,
+): Extract<Message, { readonly type: 'InstallSnapshot' }> {
   if (event.type !== 'InstallSnapshot')
     throw new Error(`invariant broken: ${event.type} brings no snapshot`);
   return event;

@@ -5,15 +5,15 @@
  */
 import type { PlainData } from '../../../../model/data/plain-data.ts';
 import { send } from '../../../../model/machine/effects.ts';
-import type { AnsweringMachine } from '../../key-value-store/sessions.ts';
+import type { SessionStateMachine } from '../../key-value-store/sessions.ts';
 import type { StateMachine } from '../../key-value-store/state-machine.ts';
-import { beginning, entriesFrom } from '../core/log.ts';
-import { base, type Seen, senderOf } from '../core/state.ts';
+import { entriesFrom, snapshotIndex } from '../core/log.ts';
+import { base, type RuleArgs, senderOf } from '../core/state.ts';
 import type { Command } from '../messages.ts';
 
-export function repeatedRequests(machine: StateMachine | AnsweringMachine) {
+export function duplicateRequestRules(machine: StateMachine | SessionStateMachine) {
   const hasSessions = 'answered' in machine;
-  const answered = (seen: Seen): PlainData | undefined => {
+  const answered = (seen: RuleArgs): PlainData | undefined => {
     const { context, event } = seen;
     if (!hasSessions || event.type !== 'Request') return undefined;
     const { type } = (event.command ?? {}) as { readonly type?: unknown };
@@ -24,9 +24,9 @@ export function repeatedRequests(machine: StateMachine | AnsweringMachine) {
   };
   return {
     guards: {
-      isExecuted: (seen: Seen) => answered(seen) !== undefined,
+      isExecuted: (seen: RuleArgs) => answered(seen) !== undefined,
       /** In the log and not applied yet, or waiting for the disk. */
-      isUnderWay: (seen: Seen) =>
+      isUnderWay: (seen: RuleArgs) =>
         hasSessions &&
         (seen.context.waiting.some(isOf(seen)) || (indexOf(seen) ?? 0) > seen.context.applied),
     },
@@ -43,15 +43,15 @@ export function repeatedRequests(machine: StateMachine | AnsweringMachine) {
 }
 
 /** Whether a command is the one of the request, sent before. */
-function isOf({ event }: Seen): (command: Pick<Command, 'client' | 'serial'>) => boolean {
+function isOf({ event }: RuleArgs): (command: Pick<Command, 'client' | 'serial'>) => boolean {
   return ({ client, serial }) =>
     event.type === 'Request' && client === event.from && serial === event.serial;
 }
 
 /** The index of the last entry in the log that has the request. */
-function indexOf(seen: Seen): number | undefined {
+function indexOf(seen: RuleArgs): number | undefined {
   const { log } = seen.context;
-  const first = beginning(log) + 1;
+  const first = snapshotIndex(log) + 1;
   const isSame = isOf(seen);
   const place = entriesFrom(log, first).findLastIndex(
     (entry) => entry.type === 'command' && isSame(entry),

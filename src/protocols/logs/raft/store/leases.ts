@@ -13,12 +13,12 @@ import type { StateMachine } from '../../key-value-store/state-machine.ts';
 import {
   base,
   configurationOf,
-  type Seen,
+  type RuleArgs,
   type ServerContext,
   type ServerEvent,
   senderOf,
 } from '../core/state.ts';
-import { waitForSilence } from '../core/timers.ts';
+import { restartLeaderTimeout } from '../core/timers.ts';
 import { reachedByQuorum } from '../membership/configuration.ts';
 import { readOf } from './read-index.ts';
 
@@ -31,7 +31,7 @@ export function leaseMs(electionMinMs: number, driftPercent: number): number {
 }
 
 /** What the server's clock shows, where it looks at it. */
-const readingOf = (event: ServerEvent): number =>
+const clockOf = (event: ServerEvent): number =>
   (event as { readonly now?: number }).now ?? Number.POSITIVE_INFINITY;
 
 /** When the leader sent what a majority, itself included, has answered since; undefined before that. */
@@ -45,9 +45,9 @@ export function renewedAt(context: ServerContext): number | undefined {
 }
 
 export const leaseGuards = {
-  holdsLease: ({ context, event }: Seen) => {
+  holdsLease: ({ context, event }: RuleArgs) => {
     const since = renewedAt(context);
-    return context.leaseMs > 0 && since !== undefined && readingOf(event) < since + context.leaseMs;
+    return context.leaseMs > 0 && since !== undefined && clockOf(event) < since + context.leaseMs;
   },
 };
 
@@ -62,12 +62,12 @@ export const leaseActions = {
   giveUpLease: base.assign({ renewed: null }),
   /** After a restart it may have promised what it does not remember. */
   waitOutLeases: base.enqueueActions(({ context, enqueue }) => {
-    if (context.leaseMs > 0 && context.hearsLeader) enqueue(waitForSilence);
+    if (context.leaseMs > 0 && context.hearsLeader) enqueue(restartLeaderTimeout);
   }),
 };
 
 /** Answers a read from the state that is applied, which is all that is committed. */
-export const leaseReading = ({ read }: StateMachine) => ({
+export const leaseReadActions = ({ read }: StateMachine) => ({
   answerRead: base.emit(({ context, event }) => {
     const { client, serial, query } = readOf(event);
     return send(client, {
@@ -78,12 +78,12 @@ export const leaseReading = ({ read }: StateMachine) => ({
   }),
 });
 
-type Stamp = { readonly sentAt?: number };
+type SentAt = { readonly sentAt?: number };
 
 /** What a leader writes on each message, so that the answer says how old the promise is. */
-export const stamp = ({ leaseMs: held }: ServerContext, event: ServerEvent): Stamp =>
-  held > 0 ? { sentAt: readingOf(event) } : {};
+export const stampSentAt = ({ leaseMs: held }: ServerContext, event: ServerEvent): SentAt =>
+  held > 0 ? { sentAt: clockOf(event) } : {};
 
 /** What its receiver copies from it. */
-export const copied = (event: ServerEvent): Stamp =>
+export const echoSentAt = (event: ServerEvent): SentAt =>
   'sentAt' in event && event.sentAt !== undefined ? { sentAt: event.sentAt } : {};

@@ -7,8 +7,8 @@
 import { send } from '../../../../model/machine/effects.ts';
 import type { StateMachine } from '../../key-value-store/state-machine.ts';
 import { termAt } from '../core/log.ts';
-import type { Round } from '../core/state.ts';
-import { base, isMajority, type Seen, type ServerEvent, senderOf } from '../core/state.ts';
+import type { ReadRound } from '../core/state.ts';
+import { base, isMajority, type RuleArgs, type ServerEvent, senderOf } from '../core/state.ts';
 import type { Read } from '../messages.ts';
 
 export const readGuards = {
@@ -16,14 +16,14 @@ export const readGuards = {
    * Without a committed entry of its own term a leader does not know what is committed: an earlier leader may
    * have answered for more (6.4, step 1).
    */
-  hasOwnCommit: ({ context: { commit, log, term } }: Seen) =>
+  hasOwnCommit: ({ context: { commit, log, term } }: RuleArgs) =>
     commit > 0 && termAt(log, commit) === term,
-  mayBeginRound: ({ context: { reads, round } }: Seen) =>
+  mayBeginRound: ({ context: { reads, round } }: RuleArgs) =>
     reads.length > 0 && round.reads.length === 0,
-  isRoundConfirmed: ({ context }: Seen) =>
+  isRoundConfirmed: ({ context }: RuleArgs) =>
     context.round.reads.length > 0 &&
     isMajority(context, [context.self, ...context.round.answered]),
-  hasAppliedReadIndex: ({ context: { applied, round } }: Seen) => applied >= round.index,
+  hasAppliedReadIndex: ({ context: { applied, round } }: RuleArgs) => applied >= round.index,
 };
 
 export const readActions = {
@@ -45,7 +45,7 @@ export const readActions = {
 };
 
 /** Answers each read of the round from the state that is applied. */
-export const readingActions = ({ read }: StateMachine) => ({
+export const readIndexActions = ({ read }: StateMachine) => ({
   answerReads: base.enqueueActions(({ context, enqueue }) => {
     for (const { client, serial, query } of context.round.reads)
       enqueue.emit(
@@ -54,7 +54,7 @@ export const readingActions = ({ read }: StateMachine) => ({
   }),
 });
 
-export const noRound: Round = { number: 0, index: 0, reads: [], answered: [] };
+export const noRound: ReadRound = { number: 0, index: 0, reads: [], answered: [] };
 
 export function readOf(event: ServerEvent): Read {
   if (event.type !== 'Read') throw new Error(`invariant broken: ${event.type} reads nothing`);

@@ -2,7 +2,7 @@
 import { constant, uniform } from '../../../../model/data/distribution.ts';
 import type { Scenario } from '../../../../model/situation/scenario.ts';
 
-const clear = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
+const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
 const inTurn = { standing: 's1 s2 s3 s1 s2 s3' } as const;
 /** Of the operations that the clients declare. */
 const append = { type: 'APPEND', key: 'k1', value: 'c1.1 ' } as const;
@@ -26,14 +26,14 @@ const transfers = ['s1', 's2', 's3'].map((process, index) => ({
 export const storeScenarios = {
   'fault-free': {
     description: 'Nothing fails: two clients write, add to and read one key.',
-    ...clear,
+    ...fixedDelays,
     think: constant(300),
   },
   'lost-answer': {
     description:
       'An append is executed and its answer lost: the client sends it again, then reads.',
     parameters: { ...inTurn, clients: 1, electionMinMs: 150, electionMaxMs: 150 },
-    ...clear,
+    ...fixedDelays,
     operations: [
       { process: 'c1', operation: put, afterMs: 300 },
       { process: 'c1', operation: append, afterMs: 200 },
@@ -45,7 +45,7 @@ export const storeScenarios = {
     description:
       'A write is answered and its leader cut off; the next one is asked to read before it has committed anything.',
     parameters: { standing: 's1 s2 s3', electionMinMs: 150, electionMaxMs: 150 },
-    ...clear,
+    ...fixedDelays,
     operations: [
       { process: 'c1', operation: append, afterMs: 200 },
       { process: 'c2', operation: get, afterMs: 295 },
@@ -58,13 +58,13 @@ export const storeScenarios = {
   },
   'reads-beside-writes': {
     description: 'One client only reads while another one only writes.',
-    ...clear,
+    ...fixedDelays,
     think: uniform(0, 100),
     operations: [...reads, ...writes],
   },
   transfers: {
     description: 'Leaders hand over to each other while one client reads and another one writes.',
-    ...clear,
+    ...fixedDelays,
     parameters: { transfers: true },
     think: uniform(0, 150),
     operations: [...reads, ...writes, ...transfers],
@@ -72,7 +72,7 @@ export const storeScenarios = {
   'late-entries': {
     description:
       'What s3 is sent is held back; it comes together with the snapshot that takes its place.',
-    ...clear,
+    ...fixedDelays,
     parameters: { snapshotEvery: 2, operations: 8 },
     latency: uniform(1, 40),
     think: uniform(0, 60),
@@ -80,13 +80,13 @@ export const storeScenarios = {
   },
   'lost-messages': {
     description: 'Three in ten messages are lost during the first second.',
-    ...clear,
+    ...fixedDelays,
     faults: [{ fault: 'loss', probability: 0.3, atMs: 0, forMs: 1000 }],
   },
   crashes: {
     description: 'Each server is down once, one after the other.',
     parameters: { operations: 8 },
-    ...clear,
+    ...fixedDelays,
     think: constant(100),
     faults: [
       { fault: 'crash', node: 's1', atMs: 500, forMs: 400 },

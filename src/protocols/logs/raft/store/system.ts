@@ -6,7 +6,7 @@ import type { Address } from '../../../../model/machine/effects.ts';
 import { defineProcess, replicate } from '../../../../model/machine/process.ts';
 import { defineSystem } from '../../../../model/system/system.ts';
 import type { View } from '../../../../model/system/view.ts';
-import { livesOf } from '../../incarnations.ts';
+import { withIncarnations } from '../../incarnations.ts';
 import { keyValueStore, storeOperations } from '../../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -94,7 +94,7 @@ export const kvRaft = defineSystem({
       ...replicate('c', clients, (self) =>
         defineProcess({
           machine: client,
-          ...livesOf({ servers: serverNames(servers), sessions }),
+          ...withIncarnations({ servers: serverNames(servers), sessions }),
           delays: { patience: constant(electionMaxMs) },
           operations: storeOperations(self, operations, keys),
         }),
