@@ -142,8 +142,8 @@ describe('two leaders that change the members at once (Ongaro 2015)', () => {
 
 describe('orders', () => {
   test.each([
-    ['+s9', 'there is no server "s9"'],
-    ['add', '"add"; an order is +s4'],
+    ['+s9', 'unknown server "s9"'],
+    ['add', '"add"; use +s4'],
     ['+s1,s2', 'names 2 servers'],
     ['=s1,s1', 'names a server twice'],
   ])('%s is a mistake', (text, why) => {
@@ -160,12 +160,12 @@ describe('orders', () => {
   test('may begin in the logs', () => {
     const [disk] = parseLogs('1.1=s1/s1,s2 -', 2);
     expect(disk?.log).toEqual([noOp, configuration(['s1'], ['s1', 's2'])]);
-    expect(() => parseLogs('1=s7 -', 2)).toThrow('"s7", and there is no such server');
+    expect(() => parseLogs('1=s7 -', 2)).toThrow('unknown server "s7"');
     const asked = (system: unknown, parameters: object) => () =>
       run(system as AnySystem, { seed: 1, parameters: parameters as Record<string, string> });
-    expect(asked(raft, { logs: '1=s1 - -' })).toThrow('ask raft-members');
+    expect(asked(raft, { logs: '1=s1 - -' })).toThrow('use raft-members');
     expect(asked(raftMembers, { servers: 2, orders: '' })).toThrow(
-      'members is 3, and there are 2 servers',
+      'members is 3, but there are 2 servers',
     );
   });
 });

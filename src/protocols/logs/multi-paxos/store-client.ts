@@ -2,38 +2,34 @@
  * A client of the store on Multi-Paxos: one operation after the other, asked again after a time-out and of
  * another server until it is answered. Every request has a number, and with a session it is executed once.
  */
-import { and, assign, emit, enqueueActions, setup } from 'xstate';
-import { canonical, type PlainData } from '../../../model/data/plain-data.ts';
+import { and, assign, emit, setup } from 'xstate';
+import { canonical } from '../../../model/data/plain-data.ts';
 import {
   type Address,
   type Effect,
   mark,
   type Received,
   send,
-  write,
 } from '../../../model/machine/effects.ts';
 import { type IncarnationRecord, serialBefore } from '../incarnations.ts';
+import {
+  nextServer,
+  type SessionContext,
+  type SessionInput,
+  sessionActions,
+  sessionGuards,
+} from '../key-value-store/client-session.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
 import type { SessionCommand, SessionlessCommand } from '../key-value-store/sessions.ts';
 import type { Message } from './messages.ts';
 
-export interface StoreClientInput {
+export interface StoreClientInput extends SessionInput {
   readonly self: Address;
-  readonly servers: readonly Address[];
-  /** Whether it registers, and numbers its commands for the state machine. */
-  readonly sessions: boolean;
-  /** Which of its lives begins, each crash having ended one; 1 where nothing is said. */
-  readonly life?: number;
 }
 
-export interface StoreClientContext extends StoreClientInput {
+export interface StoreClientContext extends StoreClientInput, SessionContext {
   /** The server that is asked. */
   readonly target: Address;
-  /** The number of the open request, or of the last one. */
-  readonly serial: number;
-  /** The slot of its registration; null before it has registered, and without sessions. */
-  readonly session: number | null;
-  /** Null when nothing is open. */
   readonly asked: StoreOperation | null;
 }
 
@@ -54,15 +50,6 @@ function request({
   return { type: 'command', session, serial, command };
 }
 
-const resultOf = (event: Event): PlainData => (event.type === 'REPLY' ? event.result : null);
-/** A field of a result that is an object. */
-const fieldOf = (event: Event, name: string): PlainData | undefined => {
-  const result = resultOf(event);
-  return typeof result === 'object' && result !== null && !Array.isArray(result)
-    ? (result as Readonly<Record<string, PlainData>>)[name]
-    : undefined;
-};
-
 const taken = { target: 'asking', actions: ['open', 'markProposed'] } as const;
 
 export const storeClient = setup({
@@ -76,17 +63,12 @@ export const storeClient = setup({
     /** Requests differ in their numbers, so that an answer to another one is stale. */
     isAnswer: ({ context, event }) =>
       event.type === 'REPLY' && canonical(event.command) === canonical(request(context)),
-    needsSession: ({ context }) => context.sessions && context.session === null,
-    /** The servers have forgotten the session, and with it whether the command was executed. */
-    isOfUnknownSession: ({ event }) => fieldOf(event, 'unknownSession') === true,
+    ...sessionGuards,
     isNews: ({ context, event }) =>
       event.type === 'REDIRECT' && event.from === context.target && event.leader !== event.from,
   },
   actions: {
-    /** Before it sends anything, so that no later life has the same number. */
-    recordLife: enqueueActions(({ context: { life = 1 }, enqueue }) => {
-      if (life > 1) enqueue.emit(write(life, 'forced'));
-    }),
+    ...sessionActions,
     open: assign({
       serial: ({ context }) => context.serial + 1,
       asked: ({ event }) =>
@@ -96,22 +78,12 @@ export const storeClient = setup({
     request: emit(({ context }) =>
       send(context.target, { type: 'REQUEST', command: request(context) }),
     ),
-    keepSession: assign({
-      session: ({ event }) => fieldOf(event, 'session') as number,
-      serial: ({ context }) => context.serial + 1,
-    }),
-    forgetSession: assign({ session: null }),
     follow: assign({
       target: ({ context, event }) => (event.type === 'REDIRECT' ? event.leader : context.target),
     }),
     tryNext: assign({
-      target: ({ context: { servers, target } }) =>
-        servers[(servers.indexOf(target) + 1) % servers.length] as Address,
+      target: ({ context: { servers, target } }) => nextServer(servers, target),
     }),
-    markRetried: emit(mark('retried')),
-    markReturned: emit(({ event }) => mark('returned', { result: resultOf(event) })),
-    markUnknown: emit(mark('returned', { unknown: true })),
-    close: assign({ asked: null }),
   },
   delays: { retry: 200 },
 }).createMachine({

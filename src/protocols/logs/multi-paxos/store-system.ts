@@ -1,11 +1,11 @@
 /** A replicated key-value store on Multi-Paxos: linearizable for clients that send again what was not answered. */
 import { constant } from '../../../model/data/distribution.ts';
 import { onceForGrowing } from '../../../model/data/once.ts';
-import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import type { View } from '../../../model/system/view.ts';
 import { withIncarnations } from '../incarnations.ts';
+import { storeParameters } from '../key-value-store/client-session.ts';
 import { keyValueStore, storeOperations } from '../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -53,23 +53,7 @@ export const kvMultiPaxos = defineSystem({
   parameters: {
     servers: serverCount,
     ...quorumParameters,
-    clients: integer(2, { min: 1, max: 100, description: 'clients, named c1, c2, ...' }),
-    operations: integer(4, {
-      min: 0,
-      max: 1000,
-      description: 'operations of each client: appends, puts and gets in turn',
-    }),
-    keys: integer(1, { min: 1, max: 100, description: 'keys that the operations go through' }),
-    sessions: {
-      kind: 'parameter',
-      default: true,
-      description: 'clients register, and what they send again is not executed again',
-    },
-    sessionsKept: integer(100, {
-      min: 1,
-      max: 10_000,
-      description: 'sessions that the servers remember, those that were used last',
-    }),
+    ...storeParameters,
   },
   nodes: ({ clients, operations, keys, sessions, sessionsKept, ...cluster }) => {
     const machine = sessions

@@ -1,4 +1,4 @@
-/** What every system of Raft servers shares: parameters, servers, network, properties. */
+/** The parameters, servers and properties that all Raft systems share. */
 import { constant, uniform } from '../../../model/data/distribution.ts';
 import { UserMistake } from '../../../model/data/errors.ts';
 import { integer, type ParameterValues } from '../../../model/data/parameters.ts';
@@ -86,7 +86,7 @@ export const clusterParameters = {
 export const serverNames = (servers: number): readonly Address[] =>
   Array.from({ length: servers }, (_, index) => `s${index + 1}`);
 
-/** The first members, and the rounds in which a newcomer must catch up; see membership/system.ts. */
+/** The size of the initial configuration, and the catch-up rounds that a new server gets. */
 export interface Membership {
   readonly members: number;
   readonly catchUpRounds: number;
@@ -104,11 +104,11 @@ export function raftServers(
   const { members, catchUpRounds } = membership ?? { members: servers, catchUpRounds: 10 };
   if (membership === undefined && parameters.logs.includes('='))
     throw new UserMistake(
-      `the logs "${parameters.logs}" have a configuration, and the members of this system stay; ask raft-members`,
+      `logs "${parameters.logs}" has a configuration entry, but this system has fixed membership; use raft-members`,
     );
   if (members > servers)
     throw new UserMistake(
-      `members is ${members}, and there are ${servers} servers; set members to ${servers} at most`,
+      `members is ${members}, but there are ${servers} servers; set members to ${servers} at most`,
     );
   const names = serverNames(servers);
   const disks = parseLogs(parameters.logs, servers);
@@ -130,7 +130,7 @@ export function raftServers(
   return replicate('s', servers, (self, index) =>
     defineProcess({
       ...serverProcess(machine, { ...shared, self }, parameters, disks[index - 1]),
-      // A process without declared operations is no client, so no workload sends it any.
+      // A process without declared operations is not a client, so workloads send it nothing.
       ...(operations === undefined ? {} : { operations: operations(self) }),
       ...(leases && { clock: true }),
     }),
@@ -139,7 +139,7 @@ export function raftServers(
 
 const emptyDisk: PersistentState = { term: 0, votedFor: null, log: [] };
 
-/** One server: its machine, its delays, and what it finds on a disk that began as `first`. */
+/** One server: its machine, its delays, and its recovery from a disk whose initial content is `first`. */
 export function serverProcess(
   machine: typeof server,
   input: Omit<ServerInput, 'durable' | 'isRestarted'>,
@@ -157,7 +157,7 @@ export function serverProcess(
       electionTimeout: uniform(electionMinMs, electionMaxMs),
       shortestTimeout: constant(electionMinMs),
       quorumTimeout: constant(electionMaxMs),
-      // Without heartbeats the timer does nothing; in a run, time must go on nevertheless.
+      // With heartbeats disabled the timer has no effect, but its delay must be positive so that time advances.
       heartbeat: constant(heartbeatMs > 0 ? heartbeatMs : electionMinMs),
       catchUpTimeout: constant(electionMinMs),
       transferTimeout: constant(electionMaxMs),

@@ -1,22 +1,19 @@
-/**
- * Messages and log records of Raft. Every message carries its sender's term, by which stale ones are
- * recognised. Clients speak with servers in the three messages at the end.
- */
+/** The messages and disk records of Raft. Every message between servers carries a term, which identifies stale ones. */
 
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 
-/** What a leader appends. Commands are opaque: only the state machine on top looks into them. */
+/** A log entry. Commands are opaque: only the state machine interprets them. */
 export type Entry =
-  /** At the start of a term: the entry by which everything before it can be committed (3.6.2). */
+  /** Appended by a new leader, so that entries of earlier terms can be committed (3.6.2). */
   | { readonly term: number; readonly type: 'no-op' }
   | ({ readonly term: number; readonly type: 'command' } & Command)
-  /** The voters from here on, in force as soon as a log has the entry; see membership/configuration.ts. */
+  /** A new configuration, which takes effect as soon as it is in a server's log. */
   | {
       readonly term: number;
       readonly type: 'configuration';
       readonly voters: Voters;
-      /** The administrator that gets an answer once it is committed. */
+      /** The administrator that gets a response when it is committed. */
       readonly client: Address | null;
       readonly serial: number;
     };
@@ -24,86 +21,89 @@ export type Entry =
 /** One set of servers, or two while the configuration is joint (C_old,new): each must have a majority. */
 export type Voters = readonly (readonly Address[])[];
 
-/** What an administrator may ask of a leader. */
+/** An admin request to the leader. */
 export type Order =
   | { readonly kind: 'add' | 'remove'; readonly server: Address }
-  /** Any other set of servers, by joint consensus. */
+  /** An arbitrary change, by joint consensus. */
   | { readonly kind: 'replace'; readonly voters: readonly Address[] }
   | { readonly kind: 'transfer'; readonly to: Address };
 
-/** A command with what its answer needs. */
+/** A command, with what is needed to respond to it. */
 export interface Command {
   readonly command: PlainData;
-  /** The client that gets the answer; null for an operation of the server itself. */
+  /** The client that gets the response; null for a local operation of the server. */
   readonly client: Address | null;
-  /** The client's number of the request. */
+  /** The client's serial number for the request. */
   readonly serial: number;
 }
 
-/** The state machine after the entry at `index`. It replaces all entries up to there (7; dissertation 5.1). */
+/**
+ * The state machine after the entry at `index` (lastIncludedIndex). It replaces the log up to there (7; dissertation
+ * 5.1).
+ */
 export interface Snapshot {
   readonly type: 'snapshot';
   readonly index: number;
-  /** The term of that entry. */
+  /** lastIncludedTerm. */
   readonly term: number;
-  /** With all that answers depend on: the table of client sessions is a part of it. */
+  /** Includes the table of client sessions. */
   readonly state: PlainData;
-  /** The newest configuration up to there; left out where it is the first one, which all know. */
+  /** The latest configuration at that index. Omitted if it is the initial one, which all servers know. */
   readonly voters?: Voters;
 }
 
-/** A query that waits for its answer. */
+/** A pending read-only query. */
 export interface Read {
   readonly client: Address;
   readonly serial: number;
   readonly query: PlainData;
 }
 
-/** The index and the term of an entry; 0 and 0 is what comes before the first. */
+/** The index and term of an entry; both are 0 before the first entry. */
 export interface Position {
   readonly index: number;
   readonly term: number;
 }
 
-/** Where a follower's log and a refused message part, so that the leader need not back up one by one. */
+/** A hint where the follower's log diverges, so that the leader can skip a whole term instead of one entry (5.3). */
 export interface Conflict {
-  /** The first index that the leader should try: of the conflicting term, or behind the log's end. */
+  /** The first index of the conflicting term, or the index after the follower's last entry. */
   readonly index: number;
-  /** The term that the follower has instead; 0 where its log is too short. */
+  /** The follower's term at prevLogIndex; 0 if its log is too short. */
   readonly term: number;
 }
 
-/** What servers send each other. */
+/** The RPC requests and responses between servers. */
 export type ServerMessage =
-  /** Candidate to all others: vote for me; the end of my log is `last`. */
+  /** `last` holds the candidate's lastLogIndex and lastLogTerm. */
   | {
       readonly type: 'RequestVote';
       readonly term: number;
       readonly last: Position;
-      /** The leader itself wants the candidate to take over: servers that hear that leader may vote (4.2.3). */
+      /** Set during a leadership transfer: servers may vote although they have a leader (4.2.3). */
       readonly transfer?: true;
     }
-  /** Voter to candidate. */
+  /** The response to RequestVote. `granted` is voteGranted. */
   | { readonly type: 'Vote'; readonly term: number; readonly granted: boolean }
-  /** Pre-candidate to all others: would you vote for me in that term? No server changes its term. */
+  /** Asks whether the receiver would vote in that term. No server changes its term. */
   | { readonly type: 'PreVote'; readonly term: number; readonly last: Position }
-  /** The answer: yes, in that term; or no, and here is a term as high. */
+  /** The response to PreVote: granted for the requested term, or denied with the receiver's currentTerm. */
   | { readonly type: 'PreVoted'; readonly term: number; readonly granted: boolean }
-  /** Leader to the follower that is to take over: stand at once (3.10). */
+  /** Tells the target of a leadership transfer to start an election immediately (3.10). */
   | { readonly type: 'TimeoutNow'; readonly term: number }
-  /** Leader to follower: entries behind `previous`, or none as a heartbeat; all up to `commit` is committed. */
+  /** `previous` holds prevLogIndex and prevLogTerm, and `commit` is leaderCommit. Without entries it is a heartbeat. */
   | {
       readonly type: 'AppendEntries';
       readonly term: number;
       readonly previous: Position;
       readonly entries: readonly Entry[];
       readonly commit: number;
-      /** The round of heartbeats that confirms leadership for reads; answers carry it back. */
+      /** The ReadIndex round, echoed in the response. */
       readonly round: number;
-      /** The leader's clock, where it holds leases; answers carry it back. */
+      /** With leases, the leader's clock, echoed in the response. */
       readonly sentAt?: number;
     }
-  /** Leader to a follower that lacks entries which the leader has no more: their outcome, whole. */
+  /** Sent to a follower that needs entries which the leader has compacted. */
   | {
       readonly type: 'InstallSnapshot';
       readonly term: number;
@@ -111,7 +111,7 @@ export type ServerMessage =
       readonly round: number;
       readonly sentAt?: number;
     }
-  /** Follower to leader: my log is yours up to `match`, and durable. */
+  /** A successful response: the follower's log matches the leader's up to `match`, and is durable. */
   | {
       readonly type: 'Appended';
       readonly term: number;
@@ -119,7 +119,7 @@ export type ServerMessage =
       readonly round: number;
       readonly sentAt?: number;
     }
-  /** Follower to leader: I have no such `previous`, or your term is over. */
+  /** A rejection: the consistency check failed at `previous` (prevLogIndex), or the sender's term is stale. */
   | {
       readonly type: 'Refused';
       readonly term: number;
@@ -129,25 +129,25 @@ export type ServerMessage =
       readonly sentAt?: number;
     };
 
-/** What clients and servers say to each other. */
+/** The messages between clients and servers. */
 export type ClientMessage =
-  /** Client to the server that it takes for the leader. */
+  /** A command, sent to the presumed leader. */
   | { readonly type: 'Request'; readonly serial: number; readonly command: PlainData }
-  /** The same, for a query that changes nothing and is not appended. */
+  /** A read-only query, which is not appended to the log. */
   | { readonly type: 'Read'; readonly serial: number; readonly query: PlainData }
-  /** An administrator to the server that it takes for the leader. */
+  /** An admin request. */
   | { readonly type: 'Order'; readonly serial: number; readonly order: Order }
-  /** Leader to client: the command is applied, or the query answered, and this is what came out. */
+  /** The result of an applied command or of a query. */
   | { readonly type: 'Response'; readonly serial: number; readonly result: PlainData }
-  /** Any other server to client: ask the leader, if I know it. */
+  /** From a server that is not the leader, with the leader if it is known. */
   | { readonly type: 'Redirect'; readonly serial: number; readonly leader: Address | null };
 
 export type Message = ServerMessage | ClientMessage;
 
-/** What a server keeps on its disk; see core/persistence.ts. */
+/** A record on a server's disk; see core/persistence.ts. */
 export type ServerRecord =
   | { readonly record: 'term'; readonly term: number; readonly votedFor: Address | null }
-  /** What the log begins with: all records before it are replaced with it. */
+  /** The start of the log. It supersedes all earlier entries. */
   | { readonly record: 'snapshot'; readonly snapshot: Snapshot }
-  /** The log from behind `after` on; what was there before is gone. */
+  /** Truncates the log after index `after` and appends the entries. */
   | { readonly record: 'entries'; readonly after: number; readonly entries: readonly Entry[] };

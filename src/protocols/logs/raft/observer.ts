@@ -1,4 +1,4 @@
-/** What properties look at: what the marks of a run say, and the servers of a state. */
+/** What the properties read: the history collected from marks, and the servers of a state. */
 
 import { isSameData, type PlainData } from '../../../model/data/plain-data.ts';
 import type { Address } from '../../../model/machine/effects.ts';
@@ -14,18 +14,18 @@ export const isServer = (address: Address): boolean => /^s\d+$/.test(address);
 export interface Applied {
   readonly term: number;
   readonly command: PlainData;
-  /** The term of the leader that committed it, which was the first to apply it. */
+  /** The term of the leader that committed it, which was the first server to apply it. */
   readonly during: number;
-  /** Of an entry that is a configuration. */
+  /** Set for a configuration entry. */
   readonly voters?: Voters;
 }
 
-/** Beside what the contract of replicated logs looks at: what each process has applied, and what was proposed. */
+/** Extends what every replicated log observes (applied and proposed commands) with leaders and entries. */
 export interface Observed extends ObservedLog {
-  /** The first leader of each term, and whether there was ever a second one. */
+  /** The first leader of each term, and whether any term had a second one. */
   readonly leaders: Readonly<Record<string, Address>>;
   readonly hasTwoLeaders: boolean;
-  /** What was applied first at each index, and whether anybody ever applied something else there. */
+  /** The first entry applied at each index, and whether a server ever applied a different one. */
   readonly entries: Readonly<Record<string, Applied>>;
   readonly hasTwoEntries: boolean;
 }
@@ -63,7 +63,7 @@ function withEntry(observed: Observed, { data }: ObservedMark): Observed {
   return isSame || observed.hasTwoEntries ? observed : { ...observed, hasTwoEntries: true };
 }
 
-/** The view, as far as these properties look. */
+/** The part of the view that these properties read. */
 export type RaftView = Pick<
   View<Record<never, never>, Observed>,
   'parameters' | 'all' | 'observed' | 'isUp' | 'isConnected' | 'records'

@@ -1,4 +1,4 @@
-/** Parameters that are texts: the logs that servers begin with, and the candidates of each term. */
+/** Parses the parameters `logs` (the initial log of each server) and `standing` (the candidates of each term). */
 
 import { suggestion, UserMistake } from '../../../model/data/errors.ts';
 import type { Address } from '../../../model/machine/effects.ts';
@@ -6,9 +6,9 @@ import type { PersistentState } from './core/persistence.ts';
 import type { Entry } from './messages.ts';
 
 /**
- * What each server has on its disk at first, from logs written as terms: `1.1 - 1.2` for three servers, the
- * second one's empty. An entry such as `1=s1,s2` is a configuration, and `1=s1,s2/s2,s3` a joint one. All have
- * seen the highest term of any log.
+ * The initial persistent state of each server. A log is written as the terms of its entries: `1.1 - 1.2` is three
+ * servers, the second with an empty log. `1=s1,s2` is a configuration entry, and `1=s1,s2/s2,s3` a joint one. Each
+ * server's currentTerm is the highest term in any log.
  */
 export function parseLogs(text: string, servers: number): readonly PersistentState[] {
   const empty: PersistentState = { term: 0, votedFor: null, log: [] };
@@ -16,7 +16,7 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
   const words = text.trim().split(/\s+/);
   if (words.length !== servers)
     throw new UserMistake(
-      `the logs "${text}" are ${words.length}, and there are ${servers} servers; write the terms of each server's entries, such as "1.1 - 1.2", with - for an empty log`,
+      `logs "${text}" lists ${words.length} logs, but there are ${servers} servers; give the entry terms of each server, such as "1.1 - 1.2", with - for an empty log`,
     );
   const logs = words.map((word) => (word === '-' ? [] : word.split('.').map(entryOf)));
   const term = Math.max(0, ...logs.flat().map((entry) => entry.term));
@@ -27,7 +27,7 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
     const value = Number(ofTerm);
     if (!/^[1-9]\d*$/.test(ofTerm) || value < Number.parseInt(all[place - 1] ?? '1', 10))
       throw new UserMistake(
-        `the logs "${text}": "${all.join('.')}" has an entry of term "${ofTerm}"; terms are whole numbers from 1 that never fall, such as "1.1.2"`,
+        `logs "${text}": invalid term "${ofTerm}" in "${all.join('.')}"; terms are non-decreasing integers from 1, such as "1.1.2"`,
       );
     if (sets === undefined) return { term: value, type: 'no-op' };
     const voters = sets.split('/').map((set) => set.split(',').map(known));
@@ -38,13 +38,13 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
     const names = Array.from({ length: servers }, (_, index) => `s${index + 1}`);
     if (!names.includes(name))
       throw new UserMistake(
-        `the logs "${text}" have a configuration with "${name}", and there is no such server${suggestion(name, names)}`,
+        `logs "${text}": unknown server "${name}" in a configuration${suggestion(name, names)}`,
       );
     return name;
   }
 }
 
-/** The servers for each term from a text such as `s1 s2,s3 -`: s1, then s2 and s3, then none. */
+/** The candidates of each term. `s1 s2,s3 -` means s1 in term 1, s2 and s3 in term 2, and none in term 3. */
 export function parseCandidates(
   text: string,
   servers: readonly Address[],
@@ -55,7 +55,7 @@ export function parseCandidates(
   function known(name: string): Address {
     if (!servers.includes(name))
       throw new UserMistake(
-        `those who stand are "${text}", and there is no server "${name}"${suggestion(name, servers)}`,
+        `standing "${text}": unknown server "${name}"${suggestion(name, servers)}`,
       );
     return name;
   }

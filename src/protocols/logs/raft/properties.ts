@@ -1,7 +1,7 @@
 /**
- * What Raft promises (figure 3 of the paper): five safety properties, durability, and that a majority that is
- * up can always go on. Over marks, so that what a crash forgets still counts: `elected` with `{ term }`, and
- * `applied` with `{ index, term, command, during }`.
+ * The five safety properties of Raft (Figure 3), durability, and progress while a majority is up. They read marks, so
+ * state that a crash erases still counts: `elected` with `{ term }`, and `applied` with `{ index, term, command, during
+ * }`.
  */
 
 import {
@@ -65,7 +65,7 @@ function extendsLog({ log: later }: ServerContext, { log: earlier }: ServerConte
   return sameUpTo(later, earlier, lastIndex(earlier));
 }
 
-/** As far as neither was compacted; snapshots that cover equally much are equal. */
+/** Compares the entries that neither log has compacted. Snapshots with the same last index count as equal. */
 function sameUpTo(a: Log, b: Log, index: number): boolean {
   const from = Math.max(snapshotIndex(a), snapshotIndex(b));
   for (let i = index; i > from; i--) {
@@ -99,7 +99,7 @@ export const logMatching = invariant<RaftView>(
   },
 );
 
-/** Without snapshots: where terms are equal, so are the entries and those before them, and so on to the beginning. */
+/** Log Matching without snapshots: if two entries have the same index and term, the logs are identical up to them. */
 const matchEverywhere = heldEverywhere<Lists<Log[number]>>(longest, sharedPlaces, (logs, place) => {
   const long = Object.values(logs).filter(({ length }) => length > place);
   return long.every((log, position) =>
@@ -141,7 +141,7 @@ const firstCommitTerm = onceFor((entries: Entries) =>
   Object.values(entries).reduce((first, { during }) => Math.min(first, during), Infinity),
 );
 
-/** The indexes of the entries that were applied somewhere and that a log does not hold. */
+/** The indexes of entries that some server has applied and that this log lacks. */
 export const missingIn = onceForBoth((entries: Entries, log: Log): readonly string[] => {
   const [first] = log;
   const last = first && lastMissing.get(first);
@@ -163,11 +163,11 @@ interface Compared {
   readonly log: Log;
 }
 
-/** What was found for the last log that began with the same entry. */
+/** Caches the result for the last log that started with the same entry. */
 const lastMissing = new WeakMap<object, Compared & { readonly missing: readonly string[] }>();
 const indexesOf = onceFor((entries: Entries) => Object.keys(entries));
 
-/** The index up to which neither has changed; 0 behind a snapshot, where logs are short. */
+/** The index up to which neither input has changed; 0 if there is a snapshot, because such logs are short. */
 function sameEntries(before: Compared, after: Compared): number {
   if (snapshotOf(after.log) !== undefined) return 0;
   let index = 0;
@@ -180,7 +180,7 @@ function sameEntries(before: Compared, after: Compared): number {
   return index;
 }
 
-/** The entry itself, or a snapshot that covers it: of an entry that was applied, with all before it. */
+/** Whether the log has the applied entry at that index, or a snapshot that covers it. */
 function holds(entries: Entries, log: Log, index: number, { term, command }: Applied): boolean {
   const snapshot = snapshotOf(log);
   if (snapshot !== undefined && index <= snapshot.index)
@@ -200,7 +200,7 @@ export const stateMachineSafety = invariant<RaftView>(
   },
 );
 
-/** What is committed survives any crash: it is on the disks of a majority. */
+/** A committed entry survives any crash: it is on the disks of a majority. */
 export const durability = invariant<RaftView>(
   'durability',
   (view) => {
@@ -219,7 +219,7 @@ export const durability = invariant<RaftView>(
   },
 );
 
-/** What a disk says that held `first` before any record. */
+/** The state recovered from a disk whose initial content is `first`. */
 const diskAfter = onceFor((first: PersistentState) =>
   onceForGrowing(
     () => first,
@@ -227,7 +227,7 @@ const diskAfter = onceFor((first: PersistentState) =>
   ),
 );
 
-/** What was on the disks before any record: the parameters alone say it. */
+/** The initial content of each disk, which depends only on the parameters. */
 const firstDisks = onceFor(({ logs, servers }: RaftView['parameters']) =>
   parseLogs(String(logs ?? ''), Number(servers)),
 );
@@ -238,9 +238,9 @@ export function durableLog(view: RaftView, address: Address): Log {
 }
 
 /**
- * Liveness, as far as it needs no fairness: while a majority is up and connected, one of them can still be
- * elected and commit an entry of its term, though nothing is repaired. Not asked where a check's own bounds
- * leave no term to stand in.
+ * Liveness without fairness assumptions: while a majority is up and connected, one of its servers can still be elected
+ * and commit an entry of its term, without any repair. Not checked in states where the bound on terms leaves no
+ * election.
  */
 export const progress = alwaysPossible<RaftView>(
   'progress',

@@ -1,4 +1,4 @@
-/** Majorities of servers that are up and reach each other both ways. */
+/** Finds majorities of live servers that are connected in both directions. */
 
 import type { Address } from '../../../model/machine/effects.ts';
 import type { RaftView } from './observer.ts';
@@ -15,7 +15,7 @@ export function quorumOf(view: RaftView): readonly Address[] | undefined {
   return quorumAmong(view, ({ length }) => 2 * length > servers);
 }
 
-/** Servers that are up and all reach each other, enough of them, if there are such. */
+/** A set of live, mutually connected servers that satisfies `isEnough`, if there is one. */
 export function quorumAmong(
   view: RaftView,
   isEnough: (servers: readonly Address[]) => boolean,
@@ -29,7 +29,7 @@ export function quorumAmong(
   );
 }
 
-/** A circle that is enough, holds the chosen and only others of the rest, and is as large as can be. */
+/** A maximal clique that contains `chosen`, is extended only from `rest`, and satisfies `isEnough`. */
 function clique(
   view: RaftView,
   chosen: readonly Address[],

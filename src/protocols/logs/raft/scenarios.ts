@@ -2,9 +2,9 @@
 import { constant } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
-/** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
+/** Fixed delays keep traces readable: 10 ms per message, 5 ms per forced write. */
 const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 4000 } as const;
-/** The first client asks when the first leader leads. */
+/** Clients start after the first election. */
 const afterFirstElection = { ...fixedDelays, think: constant(400) } as const;
 /** The candidates of each term, so that every seed gives the same leaders. */
 const inTurn = { standing: 's1 s2 s3 s1 s2 s3' } as const;
@@ -34,7 +34,7 @@ export const scenarios = {
     description:
       'Nothing fails: somebody is elected, and the commands of the client are committed.',
     ...afterFirstElection,
-    // Faults are added to it: where two in five messages are lost for good, an answer takes up to 8 s.
+    // Leaves room for added faults: with a permanent 40 % loss, a response takes up to 8 s.
     horizonMs: 10_000,
   },
   'leader-crash': {

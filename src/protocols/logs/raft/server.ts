@@ -1,86 +1,40 @@
 /**
- * A Raft server (Ongaro and Ousterhout 2014; Ongaro 2014): the three roles, and which rule applies when. The
- * rules themselves are in core/election.ts, core/replication.ts, core/apply.ts and others, each a guard or an action by its name.
+ * The statechart of a Raft server (Ongaro and Ousterhout 2014; Ongaro 2014). Its guards, actions and RPC handlers are
+ * in core/ (Figure 2), membership/, snapshots/ and store/. The file is long because a statechart is read as a whole.
  */
 import { and, not } from 'xstate';
 import type { SessionStateMachine } from '../key-value-store/sessions.ts';
 import { logOnly, type StateMachine } from '../key-value-store/state-machine.ts';
 import { applyActions, applyGuards } from './core/apply.ts';
-import { electionActions, electionGuards } from './core/election.ts';
-import { snapshotIndex, snapshotOf } from './core/log.ts';
-import { preVoteActions, preVoteGuards } from './core/pre-vote.ts';
 import {
-  followerActions,
-  followerGuards,
-  leaderActions,
-  leaderGuards,
-} from './core/replication.ts';
+  becomeCandidate,
+  electionActions,
+  electionGuards,
+  onElectionTimeout,
+  onRequestVote,
+} from './core/election.ts';
+import { followerActions, followerGuards, onAppendEntries } from './core/follower.ts';
+import { snapshotIndex, snapshotOf } from './core/log.ts';
+import { onPreVote, preVoteActions, preVoteGuards } from './core/pre-vote.ts';
+import { leaderActions, leaderGuards, replicateAndPersist } from './core/replication.ts';
 import { base } from './core/state.ts';
-import { orderActions, orderGuards, orderTransitions } from './membership/admin-requests.ts';
+import { onHigherTerm, termActions, termGuards } from './core/terms.ts';
+import { orderActions, orderGuards } from './membership/admin-requests.ts';
 import { catchUpActions, catchUpGuards, catchUpTransitions } from './membership/catch-up.ts';
 import { jointActions, jointGuards } from './membership/joint-consensus.ts';
 import { transferActions, transferGuards } from './membership/leadership-transfer.ts';
 import { membershipActions, membershipGuards } from './membership/single-server.ts';
-import { snapshotActions, snapshotGuards } from './snapshots/compaction.ts';
+import { membershipTransitions, onAdminRequest, onTimeoutNow } from './membership/transitions.ts';
+import { onInstallSnapshot, snapshotActions, snapshotGuards } from './snapshots/compaction.ts';
 import { duplicateRequestRules } from './store/duplicate-requests.ts';
 import { leaseActions, leaseGuards, leaseReadActions } from './store/leases.ts';
 import { noRound, readActions, readGuards, readIndexActions } from './store/read-index.ts';
 
-/** A higher term ends the server's role in its own term. */
-const adopt = ['adoptTerm', 'stepDown'] as const;
-/** It has heard the leader of its term. */
-const follow = ['followLeader', 'hearLeader', 'resetElectionTimer'] as const;
-/** A server stands for election: it asks while its vote for itself is being written. */
-const stand = [
-  'startElection',
-  'resetElectionTimer',
-  'markCandidate',
-  'requestVotes',
-  'forceState',
-] as const;
-
-/** The leader asks for this election: there is no pre-vote, and voters that hear the leader grant it too (3.10). */
-const standAtOnce = stand.map((action) =>
-  action === 'requestVotes' ? 'requestVotesAtOnce' : action,
-);
-
-/** To the others first, then to its own disk. */
-const spread = ['replicate', 'advanceAll', 'writeEntries'] as const;
-const configure = ['stopCatchUp', 'endChange', 'markConfiguration', ...spread] as const;
-
-/** The newcomers have caught up, and no other configuration is under way. */
-const mayConfigure = [
-  'hasChange',
-  'isRoundOver',
-  'hasOwnCommit',
-  'isConfigurationCommitted',
-  not('isWriting'),
-] as const;
-
-/** What a leader does with an order, whether an administrator's message or an operation. */
-const order = [
-  ...orderTransitions,
-  {
-    guard: and(['isTransferOrder', 'mayBeginTransfer']),
-    actions: ['markOrdered', 'beginTransfer', 'watchTransfer'],
-  },
-  {
-    guard: and(['isChangeOrder', 'mayBeginChange', 'isConfigurationCommitted', 'bringsNewcomers']),
-    actions: ['markOrdered', 'beginChange', 'watchCatchUp', 'replicate', 'advanceAll'],
-  },
-  {
-    guard: and(['isChangeOrder', 'mayBeginChange', 'isConfigurationCommitted']),
-    actions: ['markOrdered', 'beginChange'],
-  },
-] as const;
-
-/** A snapshot takes the place of a part of the log, or of all of it. */
-const install = ['loadState', 'markInstalled', 'forceState', 'acknowledgeSnapshot'] as const;
-
-/** A server that applies nothing: its log is all that there is. */
+/** A server without a state machine: it only replicates its log. */
 export const server = base
   .extend({
     guards: {
+      ...termGuards,
       ...electionGuards,
       ...preVoteGuards,
       ...followerGuards,
@@ -97,6 +51,7 @@ export const server = base
       ...transferGuards,
     },
     actions: {
+      ...termActions,
       ...electionActions,
       ...preVoteActions,
       ...followerActions,
@@ -139,137 +94,20 @@ export const server = base
     }),
     initial: 'follower',
     entry: ['resetElectionTimer', 'waitOutLeases'],
-    /**
-     * What servers do in every role. The election timer starts anew, with a new draw, when a server stands,
-     * grants a vote, hears the leader of its term or ceases to lead, and by nothing else.
-     */
+    // Rules for all servers. The election timer is reset, with a new random timeout, only when a server starts an
+    // election, grants a vote, hears from the current leader or steps down as leader.
     on: {
-      ELECTION_TIMEOUT: [
-        {
-          guard: and(['mayStand', 'isElectable', 'asksFirst']),
-          target: '.preCandidate',
-          actions: ['askFirst', 'resetElectionTimer', 'markPreCandidate', 'requestPreVotes'],
-        },
-        { guard: and(['mayStand', 'isElectable']), target: '.candidate', actions: [...stand] },
-        /** It stops redirecting clients to a leader that it does not hear: it may never hear of the next one. */
-        { guard: not('isElectable'), actions: ['forgetLeader', 'resetElectionTimer'] },
-        { actions: 'resetElectionTimer' },
-      ],
-      TimeoutNow: {
-        guard: and(['isCurrentTerm', 'mayStand', 'isElectable']),
-        target: '.candidate',
-        actions: [...standAtOnce],
-      },
+      ELECTION_TIMEOUT: onElectionTimeout,
+      TimeoutNow: onTimeoutNow,
       LEADER_SILENT: { actions: 'missLeader' },
-      PreVote: [
-        /** A pre-vote promises nothing, so nothing is written. A server that hears a leader does not grant it. */
-        { guard: and(['isHigherTerm', 'isUpToDate', not('hasLeader')]), actions: 'grantPreVote' },
-        { guard: 'isTooLate', actions: 'refusePreVote' },
-      ],
-      PreVoted: {
-        guard: and(['isPreVoteRefused', 'isHigherTerm']),
-        target: '.follower',
-        actions: [...adopt, 'forceState'],
-      },
-      RequestVote: [
-        { guard: 'ignoresCandidates' },
-        {
-          guard: and(['isHigherTerm', 'isUpToDate']),
-          target: '.follower',
-          actions: [...adopt, 'recordVote', 'resetElectionTimer', 'forceState', 'grantVote'],
-        },
-        { guard: 'isHigherTerm', target: '.follower', actions: [...adopt, 'forceState'] },
-        {
-          guard: and(['isCurrentTerm', 'hasVoteLeft', 'isUpToDate']),
-          actions: ['recordVote', 'resetElectionTimer', 'forceState', 'grantVote'],
-        },
-        {
-          guard: and(['isCurrentTerm', 'hasVotedForSender']),
-          actions: ['resetElectionTimer', 'grantVote'],
-        },
-        { guard: 'isLowerTerm', actions: 'refuseVote' },
-      ],
-      AppendEntries: [
-        {
-          guard: and(['isHigherTerm', 'hasPrevious', 'bringsEntries']),
-          target: '.follower',
-          actions: [
-            ...adopt,
-            ...follow,
-            'truncateConflict',
-            'appendEntries',
-            'forceState',
-            'learnCommit',
-            'acknowledge',
-          ],
-        },
-        {
-          guard: and(['isHigherTerm', 'hasPrevious']),
-          target: '.follower',
-          actions: [...adopt, ...follow, 'forceState', 'learnCommit', 'acknowledge'],
-        },
-        {
-          guard: 'isHigherTerm',
-          target: '.follower',
-          actions: [...adopt, ...follow, 'forceState', 'refuseAppend'],
-        },
-        {
-          guard: and(['isCurrentTerm', 'hasPrevious', 'bringsEntries']),
-          target: '.follower',
-          actions: [
-            'stepDown',
-            ...follow,
-            'forceEntries',
-            'truncateConflict',
-            'appendEntries',
-            'learnCommit',
-            'acknowledge',
-          ],
-        },
-        {
-          guard: and(['isCurrentTerm', 'hasPrevious']),
-          target: '.follower',
-          actions: ['stepDown', ...follow, 'learnCommit', 'acknowledge'],
-        },
-        {
-          guard: 'isCurrentTerm',
-          target: '.follower',
-          actions: ['stepDown', ...follow, 'refuseAppend'],
-        },
-        { guard: 'isLowerTerm', actions: 'refuseAppend' },
-      ],
-      InstallSnapshot: [
-        { guard: 'isLowerTerm', actions: 'refuseSnapshot' },
-        {
-          guard: and(['isHigherTerm', 'isStaleSnapshot']),
-          target: '.follower',
-          actions: [...adopt, ...follow, 'forceState', 'acknowledgeSnapshot'],
-        },
-        {
-          guard: and(['isHigherTerm', 'hasLastOfSnapshot']),
-          target: '.follower',
-          actions: [...adopt, ...follow, 'keepSuffix', ...install],
-        },
-        {
-          guard: 'isHigherTerm',
-          target: '.follower',
-          actions: [...adopt, ...follow, 'dropLog', ...install],
-        },
-        {
-          guard: 'isStaleSnapshot',
-          target: '.follower',
-          actions: ['stepDown', ...follow, 'acknowledgeSnapshot'],
-        },
-        {
-          guard: 'hasLastOfSnapshot',
-          target: '.follower',
-          actions: ['stepDown', ...follow, 'keepSuffix', ...install],
-        },
-        { target: '.follower', actions: ['stepDown', ...follow, 'dropLog', ...install] },
-      ],
-      Vote: { guard: 'isHigherTerm', target: '.follower', actions: [...adopt, 'forceState'] },
-      Appended: { guard: 'isHigherTerm', target: '.follower', actions: [...adopt, 'forceState'] },
-      Refused: { guard: 'isHigherTerm', target: '.follower', actions: [...adopt, 'forceState'] },
+      PreVote: onPreVote,
+      PreVoted: onHigherTerm({ when: ['isPreVoteRefused'] }),
+      RequestVote: onRequestVote,
+      AppendEntries: onAppendEntries,
+      InstallSnapshot: onInstallSnapshot,
+      Vote: onHigherTerm(),
+      Appended: onHigherTerm(),
+      Refused: onHigherTerm(),
       Request: { actions: 'redirect' },
       Read: { actions: 'redirect' },
       Order: { actions: 'redirect' },
@@ -282,7 +120,7 @@ export const server = base
         ],
       },
       preCandidate: {
-        always: { guard: 'hasMajority', target: 'candidate', actions: [...stand] },
+        always: { guard: 'hasMajority', target: 'candidate', actions: becomeCandidate },
         on: { PreVoted: { guard: 'isPreVoteOfNextTerm', actions: 'countVote' } },
       },
       candidate: {
@@ -298,9 +136,7 @@ export const server = base
           'markElected',
           'lead',
           'appendNoOp',
-          'replicate',
-          'advanceAll',
-          'writeEntries',
+          ...replicateAndPersist,
         ],
         always: [
           { guard: and(['isOnMajority', 'isOfOwnTerm']), actions: 'advanceCommit' },
@@ -314,25 +150,7 @@ export const server = base
             guard: and(['isRoundConfirmed', 'hasAppliedReadIndex']),
             actions: ['answerReads', 'endRound'],
           },
-          { guard: 'isTargetUpToDate', actions: ['giveUpLease', 'noteSent', 'sendTimeoutNow'] },
-          {
-            guard: and(['isJoint', 'hasOwnCommit', 'isConfigurationCommitted', not('isWriting')]),
-            actions: ['appendNew', 'markConfiguration', ...spread],
-          },
-          { guard: 'isRemoved', target: 'follower', actions: ['stepDown', 'forgetLeader'] },
-          {
-            guard: and(['hasChange', 'isRoundOver', 'wasRoundSlow', 'hasRoundsLeft']),
-            actions: ['beginCatchUpRound', 'watchCatchUp'],
-          },
-          {
-            guard: and(['hasChange', 'isRoundOver', 'wasRoundSlow']),
-            actions: ['stopCatchUp', 'answerGivenUp', 'endChange'],
-          },
-          {
-            guard: and([...mayConfigure, 'isOneServer']),
-            actions: ['appendConfiguration', ...configure],
-          },
-          { guard: and([...mayConfigure]), actions: ['appendJoint', ...configure] },
+          ...membershipTransitions,
         ],
         on: {
           Read: [
@@ -340,8 +158,8 @@ export const server = base
             { guard: and(['holdsLease', 'hasOwnCommit']), actions: 'answerRead' },
             { actions: 'noteRead' },
           ],
-          Order: order,
-          ADMINISTER: order,
+          Order: onAdminRequest,
+          ADMINISTER: onAdminRequest,
           CATCH_UP_TIMEOUT: catchUpTransitions,
           TRANSFER_TIMEOUT: {
             actions: ['markTransferGivenUp', 'answerTransferGivenUp', 'endTransfer'],
@@ -352,20 +170,20 @@ export const server = base
             { guard: 'isUnderWay' },
             { guard: 'isWriting', actions: ['markProposed', 'waitForDisk'] },
             {
-              actions: ['markProposed', 'appendCommand', 'replicate', 'advanceAll', 'writeEntries'],
+              actions: ['markProposed', 'appendCommand', ...replicateAndPersist],
             },
           ],
           PROPOSE: [
             { guard: 'isTransferring' },
             { guard: 'isWriting', actions: ['markProposed', 'waitForDisk'] },
             {
-              actions: ['markProposed', 'appendCommand', 'replicate', 'advanceAll', 'writeEntries'],
+              actions: ['markProposed', 'appendCommand', ...replicateAndPersist],
             },
           ],
           SAVED: [
             {
               guard: 'hasWaiting',
-              actions: ['countOwn', 'appendWaiting', 'replicate', 'advanceAll', 'writeEntries'],
+              actions: ['countOwn', 'appendWaiting', ...replicateAndPersist],
             },
             { actions: 'countOwn' },
           ],
@@ -421,7 +239,7 @@ export const server = base
     },
   });
 
-/** The server with a state machine on top. */
+/** A server that applies committed commands to this state machine. */
 export function serverOf(machine: StateMachine | SessionStateMachine): typeof server {
   const repeated = duplicateRequestRules(machine);
   return server.provide({

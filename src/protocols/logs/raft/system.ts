@@ -58,8 +58,8 @@ export const raft = defineSystem({
 });
 
 /**
- * The question that checks ask: over a set of messages that only grows, which is loss, duplication and any order
- * at once, within bounds that can be searched wholly.
+ * The variant for model checking. Its network is a set of messages that only grows, which covers loss, duplication and
+ * reordering at once, and its bounds make the state space finite.
  */
 export const raftOverSet = variant(raft, 'set', {
   description: 'Raft over a set of messages, which are lost, doubled and late at once; for checks.',

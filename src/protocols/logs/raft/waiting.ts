@@ -1,7 +1,7 @@
 /**
- * When a run of Raft has settled, and when it is blocked: the processes that wait reach no server that leads a majority
- * or could, or only leaders that other servers force out again and again. If they reach a leader that stays and still
- * wait, the run is stuck.
+ * When a run of Raft has settled, and when it is legitimately blocked: the waiting processes reach no server that leads
+ * or could lead a majority, or only leaders that are repeatedly deposed. If they reach a stable leader and still wait,
+ * the run is stuck.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './core/log.ts';
@@ -14,8 +14,8 @@ const waitingClients = ({ all }: RaftView): readonly Address[] =>
     .map(({ address }) => address);
 
 /**
- * Servers that have not applied a command that another server has applied which is up. No-ops do not count: while
- * leaders change, some server always lacks the last one.
+ * Servers that have not applied a command that another live server has. No-ops are ignored: while leaders change, some
+ * server always lacks the last one.
  */
 function laggards(view: RaftView): readonly Address[] {
   const live = liveServers(view);
@@ -26,8 +26,8 @@ function laggards(view: RaftView): readonly Address[] {
 }
 
 /**
- * Every client that is up has its answers, and every server has applied the commands that others have; without
- * clients, something has been committed.
+ * Every live client has its responses, and all servers have applied the same commands. Without clients, some entry has
+ * been committed.
  */
 export function settled(view: RaftView): boolean {
   if (waitingClients(view).length > 0 || laggards(view).length > 0) return false;
@@ -35,7 +35,7 @@ export function settled(view: RaftView): boolean {
   return hasClients || Object.keys(view.observed.entries).length > 0;
 }
 
-/** The reason why no client can get an answer; undefined if one can. */
+/** Why no client can get a response; undefined if one can. */
 export function blocked(view: RaftView): string | undefined {
   const helpful = serversThatCanProgress(view);
   if (helpful.length === 0) {
@@ -46,7 +46,7 @@ export function blocked(view: RaftView): string | undefined {
     return `no majority of the servers is up and connected${why}`;
   }
   const askers = waitingClients(view);
-  // A client that reaches servers but gets no answer sends its command again, so some server always lacks the last one.
+  // A client that reaches servers but gets no response keeps retrying, so some server always lacks the last command.
   const isBusy = askers.some((client) =>
     liveServers(view).some(({ address }) => view.isConnected(client, address)),
   );
@@ -62,7 +62,7 @@ export function blocked(view: RaftView): string | undefined {
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }
 
-/** Leaders that reach a majority, and servers that hear no leader and can be elected. */
+/** Leaders that reach a majority, and servers without a leader that can be elected. */
 function serversThatCanProgress(view: RaftView): readonly Address[] {
   const live = liveServers(view);
   const needed = Math.floor(serversOf(view).length / 2) + 1;
@@ -70,13 +70,13 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
   const reached = (one: LiveServer): readonly LiveServer[] =>
     live.filter(({ address }) => reaches(view, one.address, address));
   const hasMajority = (one: LiveServer): boolean => reached(one).length >= needed;
-  /** By those whose logs are not ahead (5.4.1), in a term that a check's bounds leave. */
+  /** It can get the votes of servers whose logs are not ahead (5.4.1), in a term within the bounds. */
   const isElectable = (one: LiveServer): boolean =>
     one.context.term < one.context.lastTerm &&
     reached(one).filter(({ context: { log } }) =>
       isAtLeastAsUpToDate(lastPosition(one.context.log), lastPosition(log)),
     ).length >= needed;
-  /** Heartbeats keep others from standing, also of a leader that gets no answers, unless it checks its quorum (6.2). */
+  /** Heartbeats suppress elections even if the leader gets no responses, unless it uses CheckQuorum (6.2). */
   const isSilenced = (one: LiveServer): boolean =>
     leading.some(
       (other) =>
@@ -91,9 +91,9 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
 }
 
 /**
- * A server that does not hear that leader, while its candidacies reach the leader, directly or through another server.
- * It forces the leader out again and again, perhaps before an entry is committed (Howard and Abraham 2020). Pre-vote,
- * check quorum and leases each prevent this.
+ * A server that cannot hear this leader, but whose higher terms reach it directly or through another server. It deposes
+ * the leader repeatedly, possibly before anything is committed (Howard and Abraham 2020). PreVote, CheckQuorum and
+ * leases each prevent this.
  */
 function disruptiveServer(view: RaftView, leader: Address): Address | undefined {
   const live = liveServers(view);

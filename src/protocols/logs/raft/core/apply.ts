@@ -1,6 +1,6 @@
 /**
- * The state machine on top of the log. Commands are opaque to Raft: a state machine gives an initial state and
- * `apply`. The server applies committed commands in the order of the log and answers with their results.
+ * Applies committed commands to the replicated state machine in log order, and responds with their results. Commands
+ * are opaque to Raft.
  */
 import { mark, send } from '../../../../model/machine/effects.ts';
 import type { StateMachine } from '../../key-value-store/state-machine.ts';
@@ -9,11 +9,11 @@ import { entryAt, lastIndex } from './log.ts';
 import { base, type RuleArgs, type ServerContext } from './state.ts';
 
 export const applyGuards = {
-  hasUnapplied: ({ context: { applied, commit, log } }: RuleArgs) =>
-    applied < Math.min(commit, lastIndex(log)),
+  hasUnapplied: ({ context: { applied: lastApplied, commit: commitIndex, log } }: RuleArgs) =>
+    lastApplied < Math.min(commitIndex, lastIndex(log)),
 };
 
-/** The actions for one entry, the next one: mark it, answer its client (as leader), apply it. */
+/** The actions for entry lastApplied + 1: emit a mark, respond to its client (on the leader), and apply it. */
 export function applyActions(machine: StateMachine) {
   const outcome = (context: ServerContext) => {
     const entry = nextEntry(context);
@@ -30,17 +30,17 @@ export function applyActions(machine: StateMachine) {
         term: entry.term,
         command: entry.type === 'command' ? entry.command : null,
         ...(entry.type === 'configuration' && { voters: entry.voters }),
-        // The term in which it is applied: the first to apply is the leader that has committed it.
+        // The server's currentTerm. The first server to apply an entry is the leader that committed it.
         during: context.term,
       });
     }),
-    /** Once the command is applied, not before: an answer is a promise (5.3). */
+    /** The leader responds only after the command has been applied (5.3). */
     answerClient: base.emit(({ context }) => {
       const entry = nextEntry(context);
-      const isAsked = entry.type !== 'no-op' && entry.client !== null && !isJointEntry(entry);
-      return send(isAsked ? [entry.client] : [], {
+      const hasClient = entry.type !== 'no-op' && entry.client !== null && !isJointEntry(entry);
+      return send(hasClient ? [entry.client] : [], {
         type: 'Response' as const,
-        serial: isAsked ? entry.serial : 0,
+        serial: hasClient ? entry.serial : 0,
         result: outcome(context).result,
       });
     }),
@@ -51,12 +51,13 @@ export function applyActions(machine: StateMachine) {
   };
 }
 
-/** The change is not over before the new configuration is committed too. */
+/** A joint entry gets no response: the change is complete only when C_new is committed. */
 const isJointEntry = (entry: Entry): boolean =>
   entry.type === 'configuration' && entry.voters.length > 1;
 
-function nextEntry({ log, applied }: ServerContext): Entry {
-  const entry = entryAt(log, applied + 1);
-  if (entry === undefined) throw new Error('invariant broken: what is committed is in the log');
+function nextEntry({ log, applied: lastApplied }: ServerContext): Entry {
+  const entry = entryAt(log, lastApplied + 1);
+  if (entry === undefined)
+    throw new Error('invariant broken: a committed entry is missing from the log');
   return entry;
 }

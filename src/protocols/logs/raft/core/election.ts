@@ -1,61 +1,76 @@
-/** The rules of terms and votes (Raft 5.1, 5.2, 5.4.1), each by its name. */
-import { mark, replaceRecords, send } from '../../../../model/machine/effects.ts';
-import { noRound } from '../store/read-index.ts';
+/** Leader election (Raft 5.2) and the election restriction (5.4.1). */
+import { and, not } from 'xstate';
+import { mark, send } from '../../../../model/machine/effects.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './log.ts';
-import { recordsOf } from './persistence.ts';
-import { base, isMajority, peers, type RuleArgs, senderOf, termOf } from './state.ts';
+import { base, isMajority, peers, type RuleArgs, senderOf } from './state.ts';
+import { onHigherTerm } from './terms.ts';
 import { restartTimer } from './timers.ts';
 
+/** A candidate sends RequestVote while its vote for itself is still being written. */
+export const becomeCandidate = [
+  'startElection',
+  'resetElectionTimer',
+  'markCandidate',
+  'requestVotes',
+  'forceState',
+] as const;
+
+export const onElectionTimeout = [
+  {
+    guard: and(['mayStand', 'isElectable', 'asksFirst']),
+    target: '.preCandidate',
+    actions: ['askFirst', 'resetElectionTimer', 'markPreCandidate', 'requestPreVotes'],
+  },
+  { guard: and(['mayStand', 'isElectable']), target: '.candidate', actions: becomeCandidate },
+  // A non-voter may never hear from the next leader, so it stops redirecting clients to the old one.
+  { guard: not('isElectable'), actions: ['forgetLeader', 'resetElectionTimer'] },
+  { actions: 'resetElectionTimer' },
+] as const;
+
+const vote = ['recordVote', 'resetElectionTimer'] as const;
+
+/** RequestVote RPC, receiver implementation (Figure 2). A denial within the current term gets no response. */
+export const onRequestVote = [
+  { guard: 'ignoresCandidates' },
+  onHigherTerm({ when: ['isUpToDate'], update: vote, respond: ['grantVote'] }),
+  onHigherTerm(),
+  {
+    guard: and(['isCurrentTerm', 'hasVoteLeft', 'isUpToDate']),
+    actions: [...vote, 'forceState', 'grantVote'],
+  },
+  {
+    guard: and(['isCurrentTerm', 'hasVotedForSender']),
+    actions: ['resetElectionTimer', 'grantVote'],
+  },
+  { guard: 'isLowerTerm', actions: 'refuseVote' },
+] as const;
+
 export const electionGuards = {
-  /** A server that sees a higher term adopts it and becomes a follower. */
-  isHigherTerm: ({ context, event }: RuleArgs) => termOf(event) > context.term,
-  isCurrentTerm: ({ context, event }: RuleArgs) => termOf(event) === context.term,
-  isLowerTerm: ({ context, event }: RuleArgs) => termOf(event) < context.term,
-  /** The bounds of a check: the last term, and whose turn a term is. A run has neither. */
-  mayStand: ({ context: { self, term, lastTerm, standing } }: RuleArgs) =>
-    term < lastTerm && (standing.length === 0 || standing[term]?.includes(self) === true),
-  /** At most one vote in a term, first come first served. */
-  hasVoteLeft: ({ context }: RuleArgs) => context.votedFor === null,
-  /** The request came again: the answer may have been lost. */
-  hasVotedForSender: ({ context, event }: RuleArgs) => context.votedFor === senderOf(event),
-  /** The election restriction: no vote for a log that lacks what the voter's own may have committed. */
-  isUpToDate: ({ context, event }: RuleArgs) =>
+  /** Bounds a model check: the last term, and the candidates allowed in each term. Simulations set neither. */
+  mayStand: ({ context: { self, term: currentTerm, lastTerm, standing } }: RuleArgs) =>
+    currentTerm < lastTerm &&
+    (standing.length === 0 || standing[currentTerm]?.includes(self) === true),
+  /** At most one vote per term, first come, first served. */
+  hasVoteLeft: ({ context: { votedFor } }: RuleArgs) => votedFor === null,
+  /** A retransmitted request is granted again, because the response may have been lost. */
+  hasVotedForSender: ({ context: { votedFor }, event }: RuleArgs) => votedFor === senderOf(event),
+  /** The election restriction: `last` holds the candidate's lastLogIndex and lastLogTerm. */
+  isUpToDate: ({ context: { log }, event }: RuleArgs) =>
     (event.type === 'RequestVote' || event.type === 'PreVote') &&
-    isAtLeastAsUpToDate(event.last, lastPosition(context.log)),
+    isAtLeastAsUpToDate(event.last, lastPosition(log)),
   isGranted: ({ event }: RuleArgs) => event.type === 'Vote' && event.granted,
-  /** A vote of an earlier term was for an earlier candidacy. */
-  isVoteOfThisTerm: ({ context, event }: RuleArgs) =>
-    event.type === 'Vote' && event.term === context.term,
+  /** A vote from an earlier term belongs to an earlier election. */
+  isVoteOfThisTerm: ({ context: { term: currentTerm }, event }: RuleArgs) =>
+    event.type === 'Vote' && event.term === currentTerm,
   hasMajority: ({ context }: RuleArgs) => isMajority(context, context.votes),
 };
 
 export const electionActions = {
   resetElectionTimer: restartTimer('electionTimeout', 'ELECTION_TIMEOUT'),
   stopElectionTimer: base.cancel('electionTimeout'),
-  adoptTerm: base.assign(({ context, event }) => ({
-    term: termOf(event),
-    votedFor: null,
-    leader: null,
-    // A lease that rests on this server is not over because some term is.
-    hearsLeader: context.leaseMs > 0 && context.hearsLeader,
-  })),
-  /** What only candidates and leaders know. */
-  stepDown: base.assign({
-    votes: [],
-    next: {},
-    match: {},
-    saved: 0,
-    heard: [],
-    renewed: {},
-    reads: [],
-    round: noRound,
-    waiting: [],
-    change: null,
-    transfer: null,
-  }),
-  /** The candidate's vote for itself counts once it is durable: until then the node takes no answers. */
-  startElection: base.assign(({ context: { self, term } }) => ({
-    term: term + 1,
+  /** The node handles no response until the forced write ends, so its own vote counts only once it is durable. */
+  startElection: base.assign(({ context: { self, term: currentTerm } }) => ({
+    term: currentTerm + 1,
     votedFor: self,
     leader: null,
     hearsLeader: false,
@@ -70,16 +85,14 @@ export const electionActions = {
     }),
   ),
   recordVote: base.assign(({ event }) => ({ votedFor: senderOf(event) })),
-  /** Force before send: an answer in a term, above all a vote, promises what the disk remembers. */
-  forceState: base.emit(({ context }) => replaceRecords(recordsOf(context))),
-  grantVote: base.emit(({ context, event }) =>
-    send(senderOf(event), { type: 'Vote' as const, term: context.term, granted: true }),
+  grantVote: base.emit(({ context: { term: currentTerm }, event }) =>
+    send(senderOf(event), { type: 'Vote' as const, term: currentTerm, granted: true }),
   ),
-  /** Sent only to report a higher term: no server acts on any other refusal. */
-  refuseVote: base.emit(({ context, event }) =>
-    send(senderOf(event), { type: 'Vote' as const, term: context.term, granted: false }),
+  /** Sent only to report a higher term: a candidate ignores any other denial. */
+  refuseVote: base.emit(({ context: { term: currentTerm }, event }) =>
+    send(senderOf(event), { type: 'Vote' as const, term: currentTerm, granted: false }),
   ),
-  /** A set: what is delivered twice counts once. */
+  /** Votes are a set, so a duplicated response counts once. */
   countVote: base.assign(({ context: { votes }, event }) => ({
     votes: votes.includes(senderOf(event)) ? votes : [...votes, senderOf(event)].sort(),
   })),

@@ -1,22 +1,22 @@
 /**
- * The replicated log as a value. Entries count from 1, and index 0 with term 0 is the common beginning; a log that
- * was compacted begins with a snapshot instead, in the place of the last entry that it covers.
+ * The replicated log as an immutable value. The first index is 1; index 0 has term 0. A compacted log starts with a
+ * snapshot, in the position of the last entry that it covers.
  */
 import type { Conflict, Entry, Position, Snapshot } from '../messages.ts';
 
-/** A snapshot may stand at the front, and nowhere else. */
+/** Only the first element can be a snapshot. */
 export type Log = readonly (Entry | Snapshot)[];
 
 export function snapshotOf([first]: Log): Snapshot | undefined {
   return first?.type === 'snapshot' ? first : undefined;
 }
 
-/** The index behind which the entries begin; 0 where nothing was compacted. */
+/** lastIncludedIndex of the snapshot, or 0 without one. */
 export function snapshotIndex(log: Log): number {
   return snapshotOf(log)?.index ?? 0;
 }
 
-/** Where an index lies in the array. */
+/** The array offset of a log index. */
 function offsetOf(log: Log, index: number): number {
   const snapshot = snapshotOf(log);
   return snapshot === undefined ? index - 1 : index - snapshot.index;
@@ -27,18 +27,18 @@ export function lastIndex(log: Log): number {
   return snapshot === undefined ? log.length : snapshot.index + log.length - 1;
 }
 
-/** The end of the log: what votes compare (5.4.1). */
+/** lastLogIndex and lastLogTerm, which elections compare (5.4.1). */
 export function lastPosition(log: Log): Position {
   return positionAt(log, lastIndex(log));
 }
 
-/** The entry; undefined where the log does not reach, or has only the snapshot. */
+/** Undefined if the index is beyond the log or has been compacted. */
 export function entryAt(log: Log, index: number): Entry | undefined {
   const entry = log[offsetOf(log, index)];
   return entry?.type === 'snapshot' ? undefined : entry;
 }
 
-/** The term of the entry, 0 of the beginning; undefined where the log does not reach or was compacted. */
+/** The term at the index (0 at index 0). Undefined if the index is beyond the log or inside the snapshot. */
 export function termAt(log: Log, index: number): number | undefined {
   return index === 0 && snapshotOf(log) === undefined ? 0 : log[offsetOf(log, index)]?.term;
 }
@@ -47,45 +47,45 @@ export function positionAt(log: Log, index: number): Position {
   return { index, term: termAt(log, index) ?? 0 };
 }
 
-/** Whether the log is the same as any with that entry, up to it; a snapshot covers what was committed. */
+/** The consistency check of AppendEntries. An index inside the snapshot matches, because it is committed. */
 export function matches(log: Log, { index, term }: Position): boolean {
   return index < snapshotIndex(log) || termAt(log, index) === term;
 }
 
-/** The entries from `index` on, `most` at most; what was compacted is not among them. */
+/** At most `maxEntries` entries from `index` on, without those that have been compacted. */
 export function entriesFrom(
   log: Log,
   index: number,
-  most = Number.POSITIVE_INFINITY,
+  maxEntries = Number.POSITIVE_INFINITY,
 ): readonly Entry[] {
   const first = offsetOf(log, Math.max(index, snapshotIndex(log) + 1));
-  return log.slice(first, first + most) as readonly Entry[];
+  return log.slice(first, first + maxEntries) as readonly Entry[];
 }
 
-/** The log up to and with `index`. */
+/** The log up to and including `index`. */
 export function upTo(log: Log, index: number): Log {
   return index >= lastIndex(log) ? log : log.slice(0, offsetOf(log, index) + 1);
 }
 
-/** Entries laid over the log behind `after`; what lies beyond them stays, and what is compacted too. */
+/** Overwrites the entries that follow index `after`. Later entries and the snapshot are kept. */
 export function withEntries(log: Log, after: number, entries: readonly Entry[]): Log {
   const covered = Math.max(0, snapshotIndex(log) - after);
   const rest = entriesFrom(log, after + entries.length + 1);
   return [...upTo(log, after + covered), ...entries.slice(covered), ...rest];
 }
 
-/** The snapshot in the place of all up to its index, with the entries behind it. */
+/** Replaces the prefix that the snapshot covers with the snapshot. */
 export function compacted(log: Log, snapshot: Snapshot): Log {
   return [snapshot, ...entriesFrom(log, snapshot.index + 1)];
 }
 
-/** Lexicographically: the higher last term, or equal terms and the index not lower (5.4.1). */
+/** Compares last terms first, then last indexes (5.4.1). */
 export function isAtLeastAsUpToDate(candidate: Position, own: Position): boolean {
   if (candidate.term !== own.term) return candidate.term > own.term;
   return candidate.index >= own.index;
 }
 
-/** The first entry of those behind `after` with which the log conflicts: same index, other term. */
+/** The index of the first new entry that conflicts with the log: same index, different term. */
 export function firstConflict(
   log: Log,
   after: number,
@@ -102,7 +102,7 @@ export function firstConflict(
   return undefined;
 }
 
-/** The first entry of those behind `after` that the log does not hold; undefined when it holds all. */
+/** The index of the first new entry that is not in the log, or undefined if all are. */
 export function firstMissing(
   log: Log,
   after: number,
@@ -114,16 +114,16 @@ export function firstMissing(
   return after + entries.length > last ? Math.max(after, last) + 1 : undefined;
 }
 
-/** What a follower tells a leader whose `previous` it does not have. */
-export function conflictAt(log: Log, previous: number): Conflict {
-  const term = termAt(log, previous);
+/** The conflict hint for a failed consistency check. */
+export function conflictAt(log: Log, prevLogIndex: number): Conflict {
+  const term = termAt(log, prevLogIndex);
   if (term === undefined) return { index: lastIndex(log) + 1, term: 0 };
-  let first = previous;
+  let first = prevLogIndex;
   while (first > 1 && termAt(log, first - 1) === term) first -= 1;
   return { index: first, term };
 }
 
-/** The next entry to send: after the leader's last entry of the conflicting term, or the index in the refusal. */
+/** The new nextIndex: after the leader's last entry of the conflicting term, or else the index in the hint. */
 export function nextIndexAfterConflict(log: Log, { index, term }: Conflict): number {
   if (term > 0)
     for (let own = lastIndex(log); own > 0; own--) {

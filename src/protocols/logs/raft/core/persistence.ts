@@ -1,7 +1,6 @@
 /**
- * What is on a server's disk: currentTerm, votedFor and the log, durable before any reply that depends on
- * them (figure 2). A new term or vote overwrites its predecessor, as in a file of its own: so all records
- * are replaced, and equal disks have equal records. So it is with a snapshot. Entries are appended.
+ * The persistent state of Figure 2 and its records on disk. A new term, vote or snapshot replaces all records, so that
+ * equal states have equal records. Entries are appended.
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import type { ServerRecord } from '../messages.ts';
@@ -15,14 +14,14 @@ import {
   withEntries,
 } from './log.ts';
 
-/** The durable state of a server. */
+/** Persistent state on all servers. `term` is currentTerm. */
 export interface PersistentState {
   readonly term: number;
   readonly votedFor: Address | null;
   readonly log: Log;
 }
 
-/** The records that say just this. */
+/** The records that represent exactly this state. */
 export function recordsOf({ term, votedFor, log }: PersistentState): readonly ServerRecord[] {
   const snapshot = snapshotOf(log);
   const after = snapshotIndex(log);
@@ -34,7 +33,7 @@ export function recordsOf({ term, votedFor, log }: PersistentState): readonly Se
   ];
 }
 
-/** What the records say, on a disk that held `first` before any of them. */
+/** Replays the records after a restart, starting from the disk's initial content `first`. */
 export function recovered(
   records: readonly ServerRecord[],
   first: PersistentState,

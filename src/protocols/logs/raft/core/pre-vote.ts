@@ -1,7 +1,8 @@
 /**
- * Two rules against servers that hear no leader and force out the leader that others hear: pre-vote
- * (dissertation 9.6) and check quorum (6.2), each a parameter.
+ * Two optional defences against a disruptive server, one that cannot hear the leader and keeps deposing it: PreVote
+ * (dissertation 9.6) and CheckQuorum (6.2).
  */
+import { and, not } from 'xstate';
 import { mark, send } from '../../../../model/machine/effects.ts';
 import { isByTransfer } from '../membership/leadership-transfer.ts';
 import { lastPosition } from './log.ts';
@@ -10,17 +11,24 @@ import { restartLeaderTimeout, restartTimer } from './timers.ts';
 
 const restartQuorumTimeout = restartTimer('quorumTimeout', 'QUORUM_TIMEOUT');
 
+/** A pre-vote changes no term and promises nothing, so nothing is persisted. A server that has a leader denies it. */
+export const onPreVote = [
+  { guard: and(['isHigherTerm', 'isUpToDate', not('hasLeader')]), actions: 'grantPreVote' },
+  { guard: 'isTooLate', actions: 'refusePreVote' },
+] as const;
+
 export const preVoteGuards = {
   asksFirst: ({ context }: RuleArgs) => context.preVote,
-  /** Of the term that the pre-candidate would stand in, and still could. */
+  /** A pre-vote granted for the term of the next election. */
   isPreVoteOfNextTerm: ({ context, event }: RuleArgs) =>
     event.type === 'PreVoted' && event.granted && event.term === context.term + 1,
   isPreVoteRefused: ({ event }: RuleArgs) => event.type === 'PreVoted' && !event.granted,
-  /** It has a leader: it is one, or has heard one within the shortest election timeout. */
+  /** It is the leader, or has heard from one within the minimum election timeout. */
   hasLeader: ({ context }: RuleArgs) => context.hearsLeader || context.leader === context.self,
   /**
-   * A server that hears a leader ignores candidates, except one to which the leader hands over; a leader that loses
-   * its quorum steps down by itself. Leases rest on the same rule, and a leader gives its lease up before it hands over.
+   * Leader stickiness: a server that has a leader ignores RequestVote, except during a leadership transfer. A leader
+   * that loses its quorum steps down by itself. Leases depend on this rule too, so a leader gives up its lease before a
+   * transfer.
    */
   ignoresCandidates: ({ context, event }: RuleArgs) =>
     (context.leaseMs > 0 || context.checkQuorum) &&
@@ -47,7 +55,7 @@ export const preVoteActions = {
   grantPreVote: base.emit(({ event }) =>
     send(senderOf(event), { type: 'PreVoted' as const, term: termOf(event), granted: true }),
   ),
-  /** Tells a pre-candidate whose term is over which one has begun. */
+  /** Tells a pre-candidate with a stale term the current one. */
   refusePreVote: base.emit(({ context, event }) =>
     send(senderOf(event), { type: 'PreVoted' as const, term: context.term, granted: false }),
   ),

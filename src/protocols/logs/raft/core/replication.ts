@@ -1,22 +1,16 @@
-/** The rules of replication and of commitment (Raft 5.3, 5.4.2), each by its name. */
+/** Log replication on the leader (Raft 5.3) and the commit rule (5.4.2). */
 import { type Address, mark, send, write } from '../../../../model/machine/effects.ts';
 import { reachedByQuorum } from '../membership/configuration.ts';
-import type { Command, Entry, Message } from '../messages.ts';
-import { echoSentAt, stampSentAt } from '../store/leases.ts';
+import type { Command, Entry } from '../messages.ts';
+import { stampSentAt } from '../store/leases.ts';
 import {
-  conflictAt,
   entriesFrom,
-  firstConflict,
-  firstMissing,
   lastIndex,
-  matches,
   nextIndexAfterConflict,
   positionAt,
   snapshotIndex,
   snapshotOf,
   termAt,
-  upTo,
-  withEntries,
 } from './log.ts';
 import {
   base,
@@ -28,81 +22,36 @@ import {
   senderOf,
 } from './state.ts';
 
-export const followerGuards = {
-  /** The consistency check: the entry before the new ones is the leader's, or lies inside the snapshot. */
-  hasPrevious: ({ context, event }: RuleArgs) =>
-    event.type === 'AppendEntries' && matches(context.log, event.previous),
-  /** Some entry of the message is not in the log, so that the disk must know before the answer. */
-  bringsEntries: ({ context: { log }, event }: RuleArgs) =>
-    event.type === 'AppendEntries' &&
-    firstMissing(log, event.previous.index, event.entries) !== undefined,
-};
-
-export const followerActions = {
-  followLeader: base.assign(({ event }) => ({ leader: senderOf(event) })),
-  /** One record for a cut and what follows it; entries that are there already are not written again. */
-  forceEntries: base.emit(({ context: { log }, event }) => {
-    const { previous, entries } = asAppendEntries(event);
-    const first = firstMissing(log, previous.index, entries) ?? lastIndex(log) + 1;
-    const missing = entries.slice(first - previous.index - 1);
-    return write({ record: 'entries' as const, after: first - 1, entries: missing }, 'forced');
-  }),
-  /** Only what conflicts goes, with all behind it; a message that is short says nothing of what lies beyond. */
-  truncateConflict: base.assign(({ context: { log }, event }) => {
-    const { previous, entries } = asAppendEntries(event);
-    const conflict = firstConflict(log, previous.index, entries);
-    return conflict === undefined ? {} : { log: upTo(log, conflict - 1) };
-  }),
-  appendEntries: base.assign(({ context: { log }, event }) => {
-    const { previous, entries } = asAppendEntries(event);
-    return { log: withEntries(log, previous.index, entries) };
-  }),
-  /** No further than this message has verified: what lies beyond may be another leader's. */
-  learnCommit: base.assign(({ context, event }) => {
-    const { commit } = asAppendEntries(event);
-    return { commit: Math.max(context.commit, Math.min(commit, lastNewIndex(event))) };
-  }),
-  acknowledge: base.emit(({ context, event }) =>
-    send(senderOf(event), {
-      type: 'Appended' as const,
-      term: context.term,
-      match: lastNewIndex(event),
-      round: asAppendEntries(event).round,
-      ...echoSentAt(event),
-    }),
-  ),
-  refuseAppend: base.emit(({ context, event }) =>
-    send(senderOf(event), {
-      type: 'Refused' as const,
-      term: context.term,
-      previous: asAppendEntries(event).previous.index,
-      conflict: conflictAt(context.log, asAppendEntries(event).previous.index),
-      round: asAppendEntries(event).round,
-      ...echoSentAt(event),
-    }),
-  ),
-};
+/** Sends new entries to the followers, then writes them to the leader's own disk in parallel (dissertation 10.2.1). */
+export const replicateAndPersist = ['replicate', 'advanceAll', 'writeEntries'] as const;
 
 export const leaderGuards = {
   hasHeartbeat: ({ context }: RuleArgs) => context.heartbeats,
-  /** The disk is busy with earlier entries: what comes now is written with the next ones. */
+  /** A write is in progress, so new commands wait and are written as one batch. */
   isWriting: ({ context }: RuleArgs) => context.saved < lastIndex(context.log),
   hasWaiting: ({ context }: RuleArgs) => context.waiting.length > 0,
-  /** Something beyond the commit index is on the disks of a majority. */
-  isOnMajority: ({ context }: RuleArgs) => majorityIndex(context) > context.commit,
-  /** Only entries of the leader's own term are committed by counting (5.4.2, figure 8). */
-  isOfOwnTerm: ({ context }: RuleArgs) =>
-    termAt(context.log, majorityIndex(context)) === context.term,
-  /** A refusal that a later acknowledgement has overtaken. */
-  isOvertaken: ({ context, event }: RuleArgs) =>
-    event.type === 'Refused' && event.previous <= (context.match[event.from] ?? 0),
-  /** The follower lacks entries that have not been sent to it: more than one message carries. */
-  leavesMore: ({ context: { log, next }, event }: RuleArgs) =>
-    event.type === 'Appended' && Math.max(next[event.from] ?? 1, event.match + 1) <= lastIndex(log),
+  /** There is an N > commitIndex such that a majority of matchIndex[i] >= N. */
+  isOnMajority: ({ context }: RuleArgs) => {
+    const { commit: commitIndex } = context;
+    return majorityIndex(context) > commitIndex;
+  },
+  /** log[N].term == currentTerm: entries of earlier terms are never committed by counting replicas (Figure 8). */
+  isOfOwnTerm: ({ context }: RuleArgs) => {
+    const { log, term: currentTerm } = context;
+    return termAt(log, majorityIndex(context)) === currentTerm;
+  },
+  /** A stale rejection: the follower has since acknowledged that index. */
+  isOvertaken: ({ context: { match: matchIndex }, event }: RuleArgs) =>
+    event.type === 'Refused' && event.previous <= (matchIndex[event.from] ?? 0),
+  /** There are entries that have not been sent to this follower yet, because a message carries at most `batch`. */
+  leavesMore: ({ context: { log, next: nextIndex }, event }: RuleArgs) =>
+    event.type === 'Appended' &&
+    Math.max(nextIndex[event.from] ?? 1, event.match + 1) <= lastIndex(log),
 };
 
 export const leaderActions = {
   markElected: base.emit(({ context: { term } }) => mark('elected', { term })),
+  /** Reinitializes nextIndex and matchIndex after an election. */
   lead: base.assign(({ context }) => ({
     leader: context.self,
     votes: [],
@@ -110,9 +59,9 @@ export const leaderActions = {
     match: mapPeers(context, () => 0),
     saved: lastIndex(context.log),
   })),
-  /** Entries before it can be committed only with an entry of this term (3.6.2). */
-  appendNoOp: base.assign(({ context: { log, term } }) => ({
-    log: [...log, { term, type: 'no-op' as const }],
+  /** Entries of earlier terms can be committed only together with one of this term (dissertation 3.6.2). */
+  appendNoOp: base.assign(({ context: { log, term: currentTerm } }) => ({
+    log: [...log, { term: currentTerm, type: 'no-op' as const }],
   })),
   markProposed: base.emit(({ event }) => mark('proposed', { command: commandOf(event).command })),
   appendCommand: base.assign(({ context, event }) => appended(context, [commandOf(event)])),
@@ -123,7 +72,7 @@ export const leaderActions = {
     ...appended(context, context.waiting),
     waiting: [],
   })),
-  /** In parallel with replication: a majority of others may have an entry before this disk has it. */
+  /** Does not block: a majority of followers may have an entry before the leader's disk does. */
   writeEntries: base.emit(({ context: { log, saved } }) =>
     write(
       { record: 'entries' as const, after: saved, entries: entriesFrom(log, saved + 1) },
@@ -132,43 +81,42 @@ export const leaderActions = {
     ),
   ),
   countOwn: base.assign(({ context }) => ({ saved: lastIndex(context.log) })),
-  /** To every other server what it may lack, or nothing: then it is a heartbeat. What is gone goes as a snapshot. */
+  /** Sends each follower the entries from its nextIndex. Without entries, the request is a heartbeat. */
   replicate: base.enqueueActions(({ context, event, enqueue }) => {
     for (const peer of peers(context)) enqueue.emit(messageFor({ context, event }, peer));
   }),
-  replicateToSender: base.emit((seen) => messageFor(seen, senderOf(seen.event))),
-  /** Pipelining: what has been sent is not sent again until it is refused. */
+  replicateToSender: base.emit((args) => messageFor(args, senderOf(args.event))),
+  /** Pipelining: nextIndex advances when entries are sent, so they are resent only after a rejection. */
   advanceAll: base.assign(({ context }) =>
     context.pipelining
       ? { next: mapPeers(context, (peer) => nextAfterSending(context, peer)) }
       : {},
   ),
-  advanceSender: base.assign(({ context, event }) =>
-    context.pipelining
-      ? {
-          next: {
-            ...context.next,
-            [senderOf(event)]: nextAfterSending(context, senderOf(event)),
-          },
-        }
-      : {},
-  ),
-  countReplica: base.assign(({ context: { match, next }, event }) => {
+  advanceSender: base.assign(({ context, event }) => {
+    const { pipelining, next: nextIndex } = context;
+    const follower = senderOf(event);
+    return pipelining
+      ? { next: { ...nextIndex, [follower]: nextAfterSending(context, follower) } }
+      : {};
+  }),
+  /** On success, updates matchIndex and nextIndex. Neither decreases, because responses can be reordered. */
+  countReplica: base.assign(({ context: { match: matchIndex, next: nextIndex }, event }) => {
     if (event.type !== 'Appended') return {};
-    const known = Math.max(match[event.from] ?? 0, event.match);
+    const matched = Math.max(matchIndex[event.from] ?? 0, event.match);
     return {
-      match: { ...match, [event.from]: known },
-      next: { ...next, [event.from]: Math.max(next[event.from] ?? 1, known + 1) },
+      match: { ...matchIndex, [event.from]: matched },
+      next: { ...nextIndex, [event.from]: Math.max(nextIndex[event.from] ?? 1, matched + 1) },
     };
   }),
-  /** By the hint, but never behind what is known to be there. */
-  backUp: base.assign(({ context: { log, match, next }, event }) => {
+  /** After a failed consistency check, lowers nextIndex by the conflict hint, but never to matchIndex or below. */
+  backUp: base.assign(({ context: { log, match: matchIndex, next: nextIndex }, event }) => {
     if (event.type !== 'Refused') return {};
     const hinted = Math.min(nextIndexAfterConflict(log, event.conflict), event.previous);
     return {
-      next: { ...next, [event.from]: Math.max((match[event.from] ?? 0) + 1, hinted) },
+      next: { ...nextIndex, [event.from]: Math.max((matchIndex[event.from] ?? 0) + 1, hinted) },
     };
   }),
+  /** Sets commitIndex = N. */
   advanceCommit: base.assign(({ context }) => ({ commit: majorityIndex(context) })),
   redirect: base.emit(({ context, event }) =>
     send(senderOf(event), {
@@ -179,11 +127,11 @@ export const leaderActions = {
   ),
 };
 
-/** The highest index that a majority is known to have on its disks, the leader's own included if it votes. */
+/** N of Figure 2: the highest index that is durable on a majority. The leader counts only if it is a voter. */
 export function majorityIndex(context: ServerContext): number {
-  const { self, saved, match } = context;
+  const { self, saved, match: matchIndex } = context;
   return reachedByQuorum(configurationOf(context).voters, (voter) =>
-    voter === self ? saved : (match[voter] ?? 0),
+    voter === self ? saved : (matchIndex[voter] ?? 0),
   );
 }
 
@@ -195,57 +143,48 @@ function mapPeers(
 }
 
 function appended(
-  { log, term }: ServerContext,
+  { log, term: currentTerm }: ServerContext,
   commands: readonly Command[],
 ): Pick<ServerContext, 'log'> {
-  const entries = commands.map((command): Entry => ({ term, type: 'command', ...command }));
+  const entries = commands.map(
+    (command): Entry => ({ term: currentTerm, type: 'command', ...command }),
+  );
   return { log: [...log, ...entries] };
 }
 
 function commandOf(event: ServerEvent): Command {
   if (event.type === 'PROPOSE') return { command: event.command, client: null, serial: 0 };
   if (event.type !== 'Request')
-    throw new Error(`invariant broken: ${event.type} brings no command`);
+    throw new Error(`invariant broken: ${event.type} carries no command`);
   return { command: event.command, client: event.from, serial: event.serial };
 }
 
-/** What a follower may lack, as the leader knows it. */
+/** AppendEntries from the follower's nextIndex, or InstallSnapshot if that entry has been compacted. */
 export function messageFor({ context, event }: RuleArgs, peer: Address) {
-  const { log, term, next, batch, commit, round } = context;
-  const from = next[peer] ?? 1;
+  const { log, term: currentTerm, next: nextIndex, commit: commitIndex, batch, round } = context;
+  const prevLogIndex = (nextIndex[peer] ?? 1) - 1;
   const snapshot = snapshotOf(log);
-  if (snapshot !== undefined && from <= snapshot.index)
+  if (snapshot !== undefined && prevLogIndex < snapshot.index)
     return send(peer, {
       type: 'InstallSnapshot',
-      term,
+      term: currentTerm,
       snapshot,
       round: round.number,
       ...stampSentAt(context, event),
     } as const);
   return send(peer, {
     type: 'AppendEntries',
-    term,
-    previous: positionAt(log, from - 1),
-    entries: entriesFrom(log, from, batch),
-    commit,
+    term: currentTerm,
+    previous: positionAt(log, prevLogIndex),
+    entries: entriesFrom(log, prevLogIndex + 1, batch),
+    commit: commitIndex,
     round: round.number,
     ...stampSentAt(context, event),
   } as const);
 }
 
-function nextAfterSending({ log, next, batch }: ServerContext, peer: Address): number {
-  const from = next[peer] ?? 1;
-  const behind = from <= snapshotIndex(log) ? snapshotIndex(log) + 1 : from + batch;
-  return Math.min(lastIndex(log) + 1, behind);
-}
-
-function asAppendEntries(event: ServerEvent): Extract<Message, { readonly type: 'AppendEntries' }> {
-  if (event.type !== 'AppendEntries')
-    throw new Error(`invariant broken: ${event.type} appends nothing`);
-  return event;
-}
-
-function lastNewIndex(event: ServerEvent): number {
-  const { previous, entries } = asAppendEntries(event);
-  return previous.index + entries.length;
+function nextAfterSending({ log, next: nextIndex, batch }: ServerContext, peer: Address): number {
+  const first = nextIndex[peer] ?? 1;
+  const unsent = first <= snapshotIndex(log) ? snapshotIndex(log) + 1 : first + batch;
+  return Math.min(lastIndex(log) + 1, unsent);
 }

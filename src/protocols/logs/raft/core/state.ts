@@ -1,4 +1,10 @@
-/** What a server knows (figure 2 of the paper), the events that it takes, and the setup that its rules share. */
+/**
+ * The state of a server (Figure 2 of the paper), its events, and the XState setup that all rules share.
+ *
+ * Predicates and stored runs read the context by field name, so the fields keep short names. Rules bind them to the
+ * names of the paper: `{ term: currentTerm, commit: commitIndex, applied: lastApplied, next: nextIndex, match:
+ * matchIndex }`.
+ */
 import { setup } from 'xstate';
 import type { PlainData } from '../../../../model/data/plain-data.ts';
 import type { Address, Effect, Received } from '../../../../model/machine/effects.ts';
@@ -8,36 +14,36 @@ import type { PersistentState } from './persistence.ts';
 
 export interface CatchUpProgress {
   readonly round: number;
-  /** The index that ends the round. */
+  /** The index that the new servers must reach to end the round. */
   readonly goal: number;
-  /** Whether the round has lasted as long as an election timeout. */
+  /** Whether the round has taken an election timeout or longer. */
   readonly isSlow: boolean;
-  /** How far all newcomers together were when that was last looked at. */
+  /** The sum of the new servers' matchIndex at the last timeout. */
   readonly reached: number;
 }
 
-/** The client that gets the result of an order; null for an operation of the server itself. */
+/** Who gets the response to an admin request. `client` is null for a local operation of the server. */
 export interface Requester {
   readonly client: Address | null;
   readonly serial: number;
 }
 
-/** When each other server was sent what it has last answered, by the leader's clock. */
+/** For each follower, the send time of the latest request that it acknowledged, on the leader's clock. */
 export type Renewals = Readonly<Record<Address, number>>;
 
-/** A round of heartbeats that confirms leadership for some reads; none is under way where there are no reads. */
+/** A round of heartbeats that confirms leadership for a batch of reads. Without reads, no round is in progress. */
 export interface ReadRound {
   readonly number: number;
-  /** What was committed when it began. */
+  /** The read index: commitIndex at the start of the round. */
   readonly index: number;
   readonly reads: readonly Read[];
   readonly answered: readonly Address[];
 }
 
-/** A change that is not in the log yet: the newcomers are being brought up to date. */
+/** A membership change that is not in the log yet, because the new servers are still catching up. */
 export interface MembershipChange extends Requester, CatchUpProgress {
   readonly voters: readonly Address[];
-  /** The future voters: they get entries, and do not count yet (4.2.1). */
+  /** Non-voting members: they receive entries but do not count towards a majority (4.2.1). */
   readonly newcomers: readonly Address[];
 }
 
@@ -49,75 +55,75 @@ export interface Transfer extends Requester {
 
 export interface ServerInput {
   readonly self: Address;
-  /** The voters before any change. Servers that join later know them too. */
+  /** The initial configuration. Servers that join later know it too. */
   readonly servers: readonly Address[];
-  /** The last term in which this server stands for election: a bound that only checks need. */
+  /** The last term in which this server starts an election. Only model checks need this bound. */
   readonly lastTerm: number;
-  /** The only candidates of the first term, of the second, and so on; empty: any server in any term. */
+  /** The candidates allowed in term 1, term 2 and so on. Empty: any server in any term. */
   readonly standing: readonly (readonly Address[])[];
-  /** Whether leaders send heartbeats; without, a check of what they send when there is something new. */
+  /** Whether leaders send heartbeats. Disabling them makes a model check smaller. */
   readonly heartbeats: boolean;
-  /** The entries that one AppendEntries carries at most. */
+  /** The maximum number of entries in one AppendEntries. */
   readonly batch: number;
-  /** Whether the leader sends on before earlier entries are acknowledged. */
+  /** Whether the leader sends further entries before earlier ones are acknowledged. */
   readonly pipelining: boolean;
-  /** Whether it asks whether it could win before it stands (9.6). */
+  /** Whether a pre-vote precedes each election (9.6). */
   readonly preVote: boolean;
-  /** Whether a leader that no majority answers steps down, and servers that hear a leader ignore candidates (6.2). */
+  /**
+   * Whether a leader steps down without responses from a majority, and followers of a live leader ignore candidates
+   * (6.2).
+   */
   readonly checkQuorum: boolean;
-  /** How long, by its own clock, a leader answers reads by itself; 0: never (6.4.1). */
+  /** The duration of the leader's read lease on its own clock; 0 disables leases (6.4.1). */
   readonly leaseMs: number;
-  /** After how many applied entries it compacts its log; 0: never. */
+  /** The number of applied entries between snapshots; 0 disables compaction. */
   readonly snapshotEvery: number;
-  /** In how many rounds a newcomer must catch up (4.2.1). */
+  /** The maximum number of catch-up rounds for a new server (4.2.1). */
   readonly catchUpRounds: number;
-  /** What is on its disk. */
+  /** The state recovered from disk. */
   readonly durable: PersistentState;
-  /** Whether it has been up before. */
+  /** Whether this is a restart after a crash. */
   readonly isRestarted?: boolean;
-  /** The state machine before the first command. */
+  /** The initial state of the state machine. */
   readonly initial: PlainData;
 }
 
 export interface ServerContext
   extends Omit<ServerInput, 'durable' | 'initial' | 'isRestarted'>,
     PersistentState {
-  /** The highest index known to be committed; volatile. */
+  /** commitIndex: the highest index known to be committed. Volatile. */
   readonly commit: number;
-  /** The highest index applied to `state`; volatile, as `state` is. */
+  /** lastApplied: the highest index applied to `state`. Volatile, like `state`. */
   readonly applied: number;
   readonly state: PlainData;
-  /** Whom it takes for the leader of its term. */
+  /** The leader of the current term, if known. */
   readonly leader: Address | null;
-  /** Whether it has heard that leader within the shortest election timeout; kept where a rule asks for it. */
+  /** Whether it has heard from the leader within the minimum election timeout. Tracked only if an option needs it. */
   readonly hearsLeader: boolean;
-  /** As candidate: the servers that voted for it, sorted; as pre-candidate: those that would. */
+  /** On a candidate or pre-candidate: the servers that granted their vote, sorted. */
   readonly votes: readonly Address[];
-  /** As leader: the next entry to send to each other server. */
+  /** nextIndex: on a leader, the next entry to send to each follower. */
   readonly next: Readonly<Record<Address, number>>;
-  /** As leader: the highest index known to be on each other server's disk. */
+  /** matchIndex: on a leader, the highest index known to be durable on each follower. */
   readonly match: Readonly<Record<Address, number>>;
-  /** As leader: the highest index on its own disk. */
+  /** On a leader: the highest index that is durable on its own disk. */
   readonly saved: number;
-  /** As leader: the servers that have answered since the last check of the quorum, sorted; only with checkQuorum. */
+  /** On a leader with CheckQuorum: the followers that have responded since the last check, sorted. */
   readonly heard: readonly Address[];
-  /**
-   * As leader: when each other server was sent what it has last answered; kept where there are leases. Null when it
-   * has given up its lease for the rest of its term.
-   */
+  /** On a leader with leases: the lease renewals. Null once it has given up its lease for the rest of the term. */
   readonly renewed: Renewals | null;
-  /** As leader: reads that wait for a round to begin, and the round that is under way. */
+  /** On a leader: the reads that wait for the next round, and the round in progress. */
   readonly reads: readonly Read[];
   readonly round: ReadRound;
-  /** As leader: commands that wait for its disk, to be appended as one batch. */
+  /** On a leader: commands that wait for the current write to end, and are then appended as one batch. */
   readonly waiting: readonly Command[];
-  /** As leader: the change of membership that is being prepared. */
+  /** On a leader: the membership change that is being prepared. */
   readonly change: MembershipChange | null;
-  /** As leader: to whom it hands over. */
+  /** On a leader: the leadership transfer in progress. */
   readonly transfer: Transfer | null;
 }
 
-/** SAVED: the leader's disk has what it last wrote. PROPOSE and ADMINISTER are operations of the environment. */
+/** SAVED: the leader's last write has completed. PROPOSE and ADMINISTER are operations of the environment. */
 export type ServerEvent =
   | Received<Message>
   | { readonly type: 'ELECTION_TIMEOUT' }
@@ -151,7 +157,7 @@ export interface RuleArgs {
   readonly event: ServerEvent;
 }
 
-/** All other members of the newest configuration; for a leader also the newcomers. */
+/** The other members of the latest configuration and, on a leader, the servers that are catching up. */
 export const peers = (context: ServerContext): readonly Address[] => {
   const { self, change } = context;
   const members = membersOf(configurationOf(context).voters);
@@ -163,11 +169,11 @@ export const peers = (context: ServerContext): readonly Address[] => {
 export const configurationOf = ({ log, servers }: ServerContext) =>
   newestConfiguration(log, servers);
 
-/** The term of a message from a server; 0 for what clients and the environment say. */
+/** The term of an RPC request or response; 0 for any other event. */
 export const termOf = (event: ServerEvent): number => ('term' in event ? event.term : 0);
 
 export const senderOf = (event: ServerEvent): Address => ('from' in event ? event.from : '');
 
-/** More than half of the voters: of both sets while the configuration is joint. Only voters count. */
+/** Whether the servers are a majority of the voters, of both sets in a joint configuration. */
 export const isMajority = (context: ServerContext, servers: readonly Address[]): boolean =>
   isQuorum(configurationOf(context).voters, servers);

@@ -1,6 +1,6 @@
 /**
- * Timers that start anew: the old one is cancelled first. XState adds a timer at each `raise` with a delay,
- * also where one of the same id is armed already.
+ * Restartable timers. The old timer is cancelled first, because XState adds a timer for each delayed `raise`, even if
+ * one with the same id is pending.
  */
 import { base, type ServerEvent } from './state.ts';
 
@@ -13,12 +13,12 @@ type Delay =
 
 type Timeout = Extract<ServerEvent, { readonly type: `${string}_TIMEOUT` | 'LEADER_SILENT' }>;
 
-/** The event comes when the delay has passed since now, and not before. */
+/** Raises the event after the delay, counted from now. */
 export const restartTimer = (delay: Delay, type: Timeout['type']) =>
   base.enqueueActions(({ enqueue }) => {
     enqueue.cancel(delay);
     enqueue.raise({ type }, { delay, id: delay });
   });
 
-/** The leader was heard just now; it is missed when the shortest election timeout has passed without it. */
+/** Restarted by each message from the leader. It fires after the minimum election timeout. */
 export const restartLeaderTimeout = restartTimer('shortestTimeout', 'LEADER_SILENT');

@@ -1,6 +1,7 @@
 /**
- * What an administrator asks of a leader: to add or remove a server, to replace all, to hand over. What is so
- * already is answered at once, so that an order may be sent again; what cannot be done now is left unanswered.
+ * Admin requests ("orders") to a leader: add or remove a server, replace all voters, or transfer leadership. They are
+ * idempotent: a request that is already satisfied gets `done` immediately. One that cannot start yet gets no response,
+ * and the client retries.
  */
 
 import { type Address, mark, send } from '../../../../model/machine/effects.ts';
@@ -15,10 +16,10 @@ import {
 import type { Order } from '../messages.ts';
 import { isJoint, isVoter } from './configuration.ts';
 
-/** Result of an order: `done`, `refused` where it makes no sense, `given up` where it came to nothing. */
+/** The result is `done`, `refused` for an invalid request, or `given up` if it was aborted. */
 export const orderGuards = {
   isChangeOrder: ({ event }: RuleArgs) => orderOf(event)?.kind !== 'transfer',
-  /** The committed configuration is what was ordered, or this server leads as it was ordered to. */
+  /** The requested configuration is already committed, or the transfer target is already the leader. */
   isDone: ({ context, event }: RuleArgs) => {
     const order = orderOf(event);
     if (order?.kind === 'transfer') return order.to === context.self;
@@ -26,7 +27,7 @@ export const orderGuards = {
     const ordered = orderedVoters(context, order);
     return index <= context.commit && !isJoint(voters) && isSameSet(ordered, voters[0] ?? []);
   },
-  /** No voter would be left, or the server that is to lead is no voter. */
+  /** The request is invalid: it would leave no voter, or the transfer target is not a voter. */
   isSenseless: ({ context, event }: RuleArgs) => {
     const order = orderOf(event);
     return order?.kind === 'transfer'
@@ -41,7 +42,7 @@ export const orderActions = {
   refuseOrder: base.emit(({ event }) => adminResponse(requesterOf(event), 'refused')),
 };
 
-/** In a leader, of an administrator's message as of an operation of the environment. */
+/** The requests that a leader can respond to immediately. */
 export const orderTransitions = [
   { guard: 'isDone', actions: 'answerDone' },
   { guard: 'isSenseless', actions: 'refuseOrder' },
@@ -64,7 +65,7 @@ export function orderOf(event: ServerEvent): Order | undefined {
   return event.type === 'Order' || event.type === 'ADMINISTER' ? event.order : undefined;
 }
 
-/** The voters as the order wants them. */
+/** The voters after the request has been applied. */
 export function orderedVoters(
   context: ServerContext,
   order: Order | undefined,

@@ -1,7 +1,7 @@
 /**
- * Newcomers catch up before they vote (dissertation 4.2.1): a server with an empty log would leave the cluster
- * waiting for it. Each round brings the entries that the log had when the round began; the newcomer votes after a
- * round shorter than an election timeout. A newcomer that needs too many rounds, or does not answer, is given up.
+ * New servers catch up before they vote (dissertation 4.2.1), because a voter with an empty log could stall commitment.
+ * Each round replicates the entries that the log had when the round began. The servers become voters after a round that
+ * is shorter than an election timeout. The change is aborted if they need too many rounds or do not respond.
  */
 
 import { lastIndex } from '../core/log.ts';
@@ -13,12 +13,12 @@ import { adminResponse } from './admin-requests.ts';
 export const noCatchUp: CatchUpProgress = { round: 1, goal: 0, isSlow: false, reached: 0 };
 
 export const catchUpGuards = {
-  isRoundOver: ({ context: { change, match } }: RuleArgs) =>
-    change?.newcomers.every((one) => (match[one] ?? 0) >= change.goal) === true,
+  isRoundOver: ({ context: { change, match: matchIndex } }: RuleArgs) =>
+    change?.newcomers.every((one) => (matchIndex[one] ?? 0) >= change.goal) === true,
   wasRoundSlow: ({ context }: RuleArgs) => context.change?.isSlow === true,
   hasRoundsLeft: ({ context: { change, catchUpRounds } }: RuleArgs) =>
     change !== null && change.round < catchUpRounds,
-  /** Nothing has come since the timer was last set: they are down, or cut off. */
+  /** No progress since the timer was set: the new servers are down or partitioned. */
   standStill: ({ context }: RuleArgs) => newcomerProgress(context) === context.change?.reached,
 };
 
@@ -43,12 +43,12 @@ export const catchUpActions = {
   ),
 };
 
-/** In a leader, when the timer of a round fires. */
+/** What a leader does when a catch-up round times out. */
 export const catchUpTransitions = [
   { guard: 'standStill', actions: ['answerGivenUp', 'endChange'] },
   { actions: ['noteSlowRound', 'watchCatchUp'] },
 ] as const;
 
-function newcomerProgress({ change, match }: ServerContext): number {
-  return (change?.newcomers ?? []).reduce((sum, one) => sum + (match[one] ?? 0), 0);
+function newcomerProgress({ change, match: matchIndex }: ServerContext): number {
+  return (change?.newcomers ?? []).reduce((sum, one) => sum + (matchIndex[one] ?? 0), 0);
 }

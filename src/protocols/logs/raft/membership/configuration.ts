@@ -1,6 +1,6 @@
 /**
- * Who votes (Raft 6; dissertation 4): configurations as entries of the log, and what a majority of one is. Before
- * any change it is the servers that the cluster began with, as if by a committed entry before the first.
+ * Cluster configurations as log entries, and their quorums (Raft 6; dissertation 4). The initial configuration counts
+ * as a committed entry at index 0.
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { type Log, snapshotIndex, snapshotOf } from '../core/log.ts';
@@ -8,14 +8,14 @@ import type { Voters } from '../messages.ts';
 
 export interface Configuration {
   readonly voters: Voters;
-  /** Of its entry, or of the snapshot that covers it; 0 of the first one. */
+  /** The index of its entry or of the snapshot that covers it; 0 for the initial configuration. */
   readonly index: number;
 }
 
 const newestByLog = new WeakMap<Log, Configuration | null>();
 const initialByServers = new WeakMap<readonly Address[], Configuration>();
 
-/** The newest one in the log, committed or not, or the one that the cluster began with. */
+/** The latest configuration in the log, committed or not, or else the initial one. */
 export function newestConfiguration(log: Log, first: readonly Address[]): Configuration {
   let newest = newestByLog.get(log);
   if (newest === undefined) {
@@ -25,7 +25,7 @@ export function newestConfiguration(log: Log, first: readonly Address[]): Config
   return newest ?? initialConfiguration(first);
 }
 
-/** The one before the newest in the log: in force until the newest is known to be committed, as far as others know. */
+/** The configuration that precedes the one at `index`. */
 export function configurationBefore(
   log: Log,
   first: readonly Address[],
@@ -34,7 +34,7 @@ export function configurationBefore(
   return configurationUpTo(log, index - 1) ?? initialConfiguration(first);
 }
 
-/** The voters that a snapshot up to `index` must remember; undefined before any change. */
+/** The voters that a snapshot up to `index` must record; undefined before any change. */
 export function votersUpTo(log: Log, index: number): Voters | undefined {
   return configurationUpTo(log, index)?.voters;
 }
@@ -48,17 +48,17 @@ function initialConfiguration(servers: readonly Address[]): Configuration {
   return first;
 }
 
-function configurationUpTo(log: Log, most: number): Configuration | undefined {
+function configurationUpTo(log: Log, maxIndex: number): Configuration | undefined {
   const snapshot = snapshotOf(log);
   const offset = snapshot === undefined ? 1 : snapshotIndex(log);
-  for (let place = Math.min(log.length - 1, most - offset); place >= 0; place--) {
+  for (let place = Math.min(log.length - 1, maxIndex - offset); place >= 0; place--) {
     const entry = log[place];
     if (entry?.type === 'configuration') return { voters: entry.voters, index: place + offset };
   }
   return snapshot?.voters && { voters: snapshot.voters, index: snapshot.index };
 }
 
-/** The servers, none of them twice, have more than half of the voters among them, of each set. */
+/** Whether the servers, which must be distinct, include a majority of each voter set. */
 export function isQuorum(voters: Voters, servers: readonly Address[]): boolean {
   return voters.every((set) => 2 * servers.filter((one) => set.includes(one)).length > set.length);
 }
@@ -74,7 +74,7 @@ export function membersOf(voters: Voters): readonly Address[] {
   return rest.length === 0 ? first : [...new Set([...first, ...rest.flat()])];
 }
 
-/** The highest index, or latest time, that more than half of each set have reached. */
+/** The highest index, or latest time, that a majority of each voter set has reached. */
 export function reachedByQuorum(voters: Voters, reached: (voter: Address) => number): number {
   return Math.min(
     ...voters.map((set) => {

@@ -1,6 +1,6 @@
 /**
- * Joint consensus (Raft 6; dissertation 4.3): from any configuration to any other through one in which both must
- * agree. C_old,new is an entry whose voters are both sets. Once it is committed, the leader of that time appends C_new.
+ * Joint consensus (Raft 6; dissertation 4.3): an arbitrary membership change goes through C_old,new, which needs a
+ * majority of both sets. Once that entry is committed, the current leader appends C_new.
  */
 
 import { entryAt } from '../core/log.ts';
@@ -19,7 +19,7 @@ export const jointActions = {
     const now = configurationOf(context).voters.at(-1) ?? [];
     return { log: withConfiguration(context, [now, change.voters], change) };
   }),
-  /** To the administrator named in the joint entry; if a snapshot has replaced it, the order is sent again. */
+  /** C_new inherits the requester of the joint entry. If that entry has been compacted, the client retries. */
   appendNew: base.assign(({ context }) => {
     const { voters, index } = configurationOf(context);
     const entry = entryAt(context.log, index);

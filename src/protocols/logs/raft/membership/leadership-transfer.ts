@@ -1,7 +1,7 @@
 /**
- * Leadership transfer (dissertation 3.10): the leader takes no more requests, brings the target up to date and
- * tells it to stand at once, without waiting for its timer. If nothing has come of it within an election timeout
- * it goes on as before; safety never depends on any of it.
+ * Leadership transfer (dissertation 3.10). The leader stops accepting requests, brings the target up to date and sends
+ * it TimeoutNow, which starts an election immediately. It aborts the transfer after an election timeout. Safety does
+ * not depend on the transfer.
  */
 import { mark, send } from '../../../../model/machine/effects.ts';
 import { lastIndex, lastPosition } from '../core/log.ts';
@@ -11,15 +11,15 @@ import { adminResponse, orderOf, requesterOf } from './admin-requests.ts';
 
 export const transferGuards = {
   isTransferOrder: ({ event }: RuleArgs) => orderOf(event)?.kind === 'transfer',
-  /** Requests that come meanwhile are not taken: the target would never have all. */
+  /** Client requests are ignored during a transfer, or the target might never catch up. */
   isTransferring: ({ context }: RuleArgs) => context.transfer !== null,
   mayBeginTransfer: ({ context }: RuleArgs) => context.transfer === null && context.change === null,
-  /** Told earlier, it would stand with a log that others do not vote for. */
-  isTargetUpToDate: ({ context: { transfer, match, log, waiting } }: RuleArgs) =>
+  /** A target with an incomplete log could lose the election. */
+  isTargetUpToDate: ({ context: { transfer, match: matchIndex, log, waiting } }: RuleArgs) =>
     transfer !== null &&
     !transfer.isSent &&
     waiting.length === 0 &&
-    (match[transfer.to] ?? 0) === lastIndex(log),
+    (matchIndex[transfer.to] ?? 0) === lastIndex(log),
 };
 
 export const transferActions = {
@@ -44,7 +44,7 @@ export const transferActions = {
     adminResponse(transfer ?? { client: null, serial: 0 }, 'given up'),
   ),
   endTransfer: base.assign({ transfer: null }),
-  /** A server that hears the leader votes only for the candidate that this leader has chosen. */
+  /** The `transfer` flag lets servers vote although they have a leader. */
   requestVotesAtOnce: base.emit(({ context }) =>
     send(peers(context), {
       type: 'RequestVote' as const,
@@ -55,6 +55,6 @@ export const transferActions = {
   ),
 };
 
-/** Whether the leader itself wants the election. */
+/** Whether the election was started by a leadership transfer. */
 export const isByTransfer = (event: ServerEvent): boolean =>
   event.type === 'RequestVote' && event.transfer === true;

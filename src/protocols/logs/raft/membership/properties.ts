@@ -1,6 +1,6 @@
 /**
- * What Raft promises while its members change: durability and progress over configurations instead of over all
- * servers, and that what an administrator orders comes to an end. The five safety properties stay as they are.
+ * The properties of Raft under membership changes. Durability and progress are stated over configurations instead of
+ * all servers, and admin requests must be able to complete. The five safety properties are unchanged.
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../../model/system/property.ts';
@@ -16,7 +16,7 @@ import {
   newestConfiguration,
 } from './configuration.ts';
 
-/** The members that the cluster begins with. */
+/** The initial configuration. */
 function firstMembers({ parameters, all }: RaftView): readonly Address[] {
   const { members } = parameters;
   return serversOf({ all } as RaftView)
@@ -24,7 +24,7 @@ function firstMembers({ parameters, all }: RaftView): readonly Address[] {
     .slice(0, Number(members));
 }
 
-/** The newest configuration that anybody has applied. */
+/** The latest configuration that any server has applied. */
 export function appliedConfiguration(view: RaftView): Configuration {
   let newest: Configuration = { voters: [firstMembers(view)], index: 0 };
   for (const [index, { voters }] of Object.entries(view.observed.entries))
@@ -33,7 +33,7 @@ export function appliedConfiguration(view: RaftView): Configuration {
   return newest;
 }
 
-/** All that a majority may have to be counted in: that one, and those behind it on any disk. */
+/** The configurations that may need a majority: the latest applied one, and later ones on any disk. */
 function configurationsInForce(view: RaftView): readonly Voters[] {
   const applied = appliedConfiguration(view);
   const first = firstMembers(view);
@@ -44,7 +44,7 @@ function configurationsInForce(view: RaftView): readonly Voters[] {
   return [applied, ...newer].map(({ voters }) => voters);
 }
 
-/** Servers that are up, reach each other and are a quorum of every configuration that may be in force. */
+/** Live, mutually connected servers that form a quorum of every configuration that may be in force. */
 export function quorumOfAll(view: RaftView): readonly Address[] | undefined {
   const inForce = configurationsInForce(view);
   return quorumAmong(view, (servers) => inForce.every((voters) => isQuorum(voters, servers)));
@@ -87,13 +87,13 @@ export const progressOverConfigurations = alwaysPossible<RaftView>(
   },
 );
 
-/** Its leader may have stepped down: a leader that commits its own removal does. */
+/** The leader of that term may have stepped down, for example after committing its own removal. */
 function hasAppliedOfLastTerm(view: RaftView): boolean {
   const last = Math.max(...liveServers(view).map(({ context }) => context.term));
   return Object.values(view.observed.entries).some(({ term }) => term === last);
 }
 
-/** Something of an order is left to do; the last thing that a removed leader does is to go. */
+/** An admin request is still in progress. For a removed leader, the last step is to step down. */
 function hasOrder({ address, context }: LiveServer): boolean {
   const { change, transfer, log, servers } = context;
   const { voters } = newestConfiguration(log, servers);
@@ -111,7 +111,7 @@ export const adminRequestsComplete = alwaysPossible<RaftView>(
   },
 );
 
-/** Leaders that hand over to a server that is up, before anybody has gone on to a later term. */
+/** Whether a leader is transferring to a live server, and no server has reached a later term. */
 function isTransferringLeadership(view: RaftView): boolean {
   const live = liveServers(view);
   const quorum = quorumOfAll(view) ?? [];

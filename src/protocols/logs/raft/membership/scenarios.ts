@@ -2,7 +2,7 @@
 import { constant } from '../../../../model/data/distribution.ts';
 import type { Scenario } from '../../../../model/situation/scenario.ts';
 
-/** 10 ms a message, 5 ms a forced write; s1 leads first, then s2 and so on, at the earliest. */
+/** 10 ms per message, 5 ms per forced write. The candidates are s1, then s2 and so on. */
 const fixedDelays = {
   latency: constant(10),
   forceLatency: constant(5),
@@ -10,7 +10,7 @@ const fixedDelays = {
   horizonMs: 6000,
 } as const;
 const inTurn = { standing: 's1 s2 s3 s4 s5 s2 s3 s4 s5' } as const;
-/** s3 may always stand. */
+/** s3 can be a candidate in every later term. */
 const removedStands = { standing: 's1 s3,s2 s3,s1 s3,s2 s3,s1 s3,s2 s3,s1 s3,s2' } as const;
 /** Neither pre-vote nor check quorum. */
 const unguarded = { preVote: false, checkQuorum: false } as const;
@@ -89,7 +89,7 @@ export const membershipScenarios = {
     ...fixedDelays,
     think: constant(1),
     horizonMs: 2000,
-    // s3 has its votes, and reaches s4 alone; so does s1 with s2.
+    // s3 has been elected and reaches only s4; s1 reaches only s2.
     faults: [{ fault: 'partition', groups: [['s3', 's4']], atMs: 176, forMs: 300 }],
   },
   'leadership-transfer': {

@@ -1,6 +1,6 @@
 /**
- * Changes of membership, one server at a time (dissertation 4.1 to 4.2.2, and the correction of 2015). Any two
- * majorities of configurations that differ in one server have a server in common, so that one entry is enough.
+ * Single-server membership changes (dissertation 4.1 to 4.2.2, with the fix of 2015). Majorities of two configurations
+ * that differ by one server always intersect, so one log entry is enough.
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { mark } from '../../../../model/machine/effects.ts';
@@ -19,24 +19,24 @@ import { configurationBefore, isJoint, isVoter } from './configuration.ts';
 
 export const membershipGuards = {
   /**
-   * A newcomer does not stand for election, nor does a server that knows that its removal is committed. A removed
-   * server that does not know it must stand: perhaps only its log is up to date enough to win (4.2.2).
+   * A non-voter does not start elections, nor does a server that knows its removal is committed. Until it knows, a
+   * removed server must still campaign, because its log may be the only one that can win (4.2.2).
    */
   isElectable: ({ context }: Pick<RuleArgs, 'context'>) => {
-    const { self, log, servers, commit } = context;
+    const { self, log, servers, commit: commitIndex } = context;
     const newest = configurationOf(context);
     if (isVoter(newest.voters, self)) return true;
-    if (newest.index <= commit) return false;
+    if (newest.index <= commitIndex) return false;
     return isVoter(configurationBefore(log, servers, newest.index).voters, self);
   },
   mayBeginChange: ({ context: { change, transfer } }: RuleArgs) =>
     change === null && transfer === null,
   bringsNewcomers: ({ context, event }: RuleArgs) => newcomersOf(context, event).length > 0,
   hasChange: ({ context }: RuleArgs) => context.change !== null,
-  /** One uncommitted configuration at a time: majorities of it and of the next but one need not meet (4.1). */
+  /** At most one uncommitted configuration: majorities of configurations two changes apart need not intersect (4.1). */
   isConfigurationCommitted: ({ context }: RuleArgs) =>
     configurationOf(context).index <= context.commit,
-  /** All that one entry may do without a joint configuration. */
+  /** The change adds or removes at most one server, so it needs no joint configuration. */
   isOneServer: ({ context }: RuleArgs) => {
     const now = configurationOf(context).voters.at(-1) ?? [];
     const voters = context.change?.voters ?? [];
@@ -59,7 +59,7 @@ export const membershipActions = {
       goal: lastIndex(context.log),
     },
   })),
-  /** In force from now on, committed or not. */
+  /** A configuration takes effect when it is appended, not when it is committed. */
   appendConfiguration: base.assign(({ context }) =>
     context.change === null
       ? {}
@@ -85,6 +85,6 @@ function newcomersOf(context: ServerContext, event: RuleArgs['event']): readonly
   return orderedVoters(context, orderOf(event)).filter((server) => !isVoter(voters, server));
 }
 
-/** How many of the first are not among the second. */
+/** The number of servers in `a` that are not in `b`. */
 const differenceOf = (a: readonly Address[], b: readonly Address[]): number =>
   a.filter((one) => !b.includes(one)).length;

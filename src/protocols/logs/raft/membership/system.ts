@@ -1,4 +1,4 @@
-/** Raft whose members change: an administrator adds, removes and replaces servers, and hands over leadership. */
+/** Raft with membership changes: an administrator adds, removes and replaces servers, and transfers leadership. */
 import { constant } from '../../../../model/data/distribution.ts';
 import { integer } from '../../../../model/data/parameters.ts';
 import type { Address } from '../../../../model/machine/effects.ts';
@@ -28,7 +28,7 @@ import {
 import { membershipScenarios } from './scenarios.ts';
 import { blocked, settled } from './waiting.ts';
 
-/** Raft under an administrator. */
+/** Raft with an administrator. */
 export const raftMembers = defineSystem({
   name: 'raft-members',
   description:
@@ -128,7 +128,7 @@ export const raftMembers = defineSystem({
   primaries: ({ all }) => all.filter((one) => one.in('leader')).map(({ node }) => node),
 });
 
-/** As `raft/set`: what checks ask, in bounds that can be searched wholly. */
+/** The variant for model checking, bounded like `raft/set`. */
 export const raftMembersOverSet = variant(raftMembers, 'set', {
   description:
     'Raft whose members change over a set of messages, which are lost, doubled and late at once; for checks.',

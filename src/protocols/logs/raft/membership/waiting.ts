@@ -1,4 +1,4 @@
-/** When a run with changing members has nothing left to wait for, and when it rightly waits. */
+/** When a run with membership changes has settled, and when it is legitimately blocked. */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { liveServers, type RaftView, serversOf } from '../observer.ts';
 import { isRequester, reaches } from '../quorum.ts';
@@ -6,14 +6,14 @@ import { isVoter } from './configuration.ts';
 import { appliedConfiguration, quorumOfAll } from './properties.ts';
 import { membershipGuards } from './single-server.ts';
 
-/** Clients and administrator have their answers; without any, something has been committed. */
+/** All clients and the administrator have their responses. Without clients, some entry has been committed. */
 export function settled({ all, observed }: RaftView): boolean {
   const askers = all.filter(({ address }) => isRequester(address));
   if (askers.length === 0) return Object.keys(observed.entries).length > 0;
   return askers.every((asker) => !asker.up || asker.in('idle'));
 }
 
-/** The reason to wait: no quorum of the configurations in force, or a node that is cut off from a server. */
+/** Why the run is blocked: no quorum of the configurations in force, or a node partitioned from a server. */
 export function blocked(view: RaftView): string | undefined {
   const down = serversOf(view).filter(({ up }) => !up);
   const live = liveServers(view).map(({ address }) => address);
@@ -31,7 +31,7 @@ export function blocked(view: RaftView): string | undefined {
     : `${removed} does not know that it was removed and forces out leaders by ever higher terms`;
 }
 
-/** Without pre-vote and check quorum: a removed server that does not know of its removal (4.2.3). */
+/** Without PreVote and CheckQuorum: a removed server that does not know of its removal (4.2.3). */
 function disruptiveServer(view: RaftView): Address | undefined {
   const { preVote, checkQuorum } = view.parameters;
   if (preVote === true || checkQuorum === true) return undefined;

@@ -1,34 +1,61 @@
 /**
- * Log compaction (Raft 7; dissertation 5.1): every server replaces what it has applied by its state machine, and a
- * leader sends that to a follower which lacks what the leader has no more. A snapshot goes whole, in one message.
+ * Log compaction (Raft 7; dissertation 5.1). Each server replaces its applied entries with a snapshot of its state
+ * machine. A leader sends its snapshot to a follower that needs compacted entries, in one message instead of in chunks.
  */
+
 import { mark, send } from '../../../../model/machine/effects.ts';
+import { acceptLeader } from '../core/follower.ts';
 import { compacted, conflictAt, snapshotIndex, termAt } from '../core/log.ts';
 import { base, type RuleArgs, type ServerEvent, senderOf } from '../core/state.ts';
+import { onHigherTerm } from '../core/terms.ts';
 import { votersUpTo } from '../membership/configuration.ts';
 import type { Message, Snapshot } from '../messages.ts';
 import { echoSentAt } from '../store/leases.ts';
 
+const load = ['loadState', 'markInstalled'] as const;
+const respond = ['acknowledgeSnapshot'] as const;
+const install = [...load, 'forceState', ...respond] as const;
+const follow = ['stepDown', ...acceptLeader] as const;
+
+/** InstallSnapshot RPC, receiver implementation (Figure 13). */
+export const onInstallSnapshot = [
+  { guard: 'isLowerTerm', actions: 'refuseSnapshot' },
+  onHigherTerm({ when: ['isStaleSnapshot'], update: acceptLeader, respond }),
+  onHigherTerm({
+    when: ['hasLastOfSnapshot'],
+    update: [...acceptLeader, 'keepSuffix', ...load],
+    respond,
+  }),
+  onHigherTerm({ update: [...acceptLeader, 'dropLog', ...load], respond }),
+  { guard: 'isStaleSnapshot', target: '.follower', actions: [...follow, ...respond] },
+  {
+    guard: 'hasLastOfSnapshot',
+    target: '.follower',
+    actions: [...follow, 'keepSuffix', ...install],
+  },
+  { target: '.follower', actions: [...follow, 'dropLog', ...install] },
+] as const;
+
 export const snapshotGuards = {
-  isSnapshotDue: ({ context: { applied, log, snapshotEvery } }: RuleArgs) =>
-    snapshotEvery > 0 && applied - snapshotIndex(log) >= snapshotEvery,
-  /** It covers nothing that is not known to be committed here: a state machine never moves back. */
-  isStaleSnapshot: ({ context, event }: RuleArgs) =>
-    event.type === 'InstallSnapshot' && event.snapshot.index <= context.commit,
-  /** The log has the last entry that the snapshot covers, so that what follows may have been acknowledged. */
+  isSnapshotDue: ({ context: { applied: lastApplied, log, snapshotEvery } }: RuleArgs) =>
+    snapshotEvery > 0 && lastApplied - snapshotIndex(log) >= snapshotEvery,
+  /** The snapshot ends at or before commitIndex. Installing it would move the state machine backwards. */
+  isStaleSnapshot: ({ context: { commit: commitIndex }, event }: RuleArgs) =>
+    event.type === 'InstallSnapshot' && event.snapshot.index <= commitIndex,
+  /** The log has the snapshot's last entry, so the entries after it are kept: they may have been acknowledged. */
   hasLastOfSnapshot: ({ context, event }: RuleArgs) =>
     event.type === 'InstallSnapshot' &&
     termAt(context.log, event.snapshot.index) === event.snapshot.term,
 };
 
 export const snapshotActions = {
-  /** Only what is applied may go, since only that is committed; the disk replaces it in one write. */
-  takeSnapshot: base.assign(({ context: { log, applied, state } }) => {
-    const voters = votersUpTo(log, applied);
+  /** Compacts up to lastApplied, which is committed. One write replaces the records on disk. */
+  takeSnapshot: base.assign(({ context: { log, applied: lastApplied, state } }) => {
+    const voters = votersUpTo(log, lastApplied);
     const snapshot: Snapshot = {
       type: 'snapshot',
-      index: applied,
-      term: termAt(log, applied) ?? 0,
+      index: lastApplied,
+      term: termAt(log, lastApplied) ?? 0,
       state,
       ...(voters && { voters }),
     };
@@ -42,11 +69,11 @@ export const snapshotActions = {
     const { index, state } = asInstallSnapshot(event).snapshot;
     return { state, applied: index, commit: index };
   }),
-  /** Before it is forced: a crash that loses the snapshot also loses all records after it. */
+  /** Marked before the forced write: a crash that loses the snapshot also loses all later records. */
   markInstalled: base.emit(({ event }) =>
     mark('installed', { index: asInstallSnapshot(event).snapshot.index }),
   ),
-  /** As after AppendEntries: the log is the leader's up to there, and durable. */
+  /** The same response as for AppendEntries: the log matches the leader's up to that index, and is durable. */
   acknowledgeSnapshot: base.emit(({ context, event }) =>
     send(senderOf(event), {
       type: 'Appended' as const,
@@ -56,7 +83,7 @@ export const snapshotActions = {
       ...echoSentAt(event),
     }),
   ),
-  /** Only to tell the higher term. */
+  /** Sent only to report a higher term. */
   refuseSnapshot: base.emit(({ context, event }) => {
     const { snapshot, round } = asInstallSnapshot(event);
     return send(senderOf(event), {
@@ -74,6 +101,6 @@ function asInstallSnapshot(
   event: ServerEvent,
 ): Extract<Message, { readonly type: 'InstallSnapshot' }> {
   if (event.type !== 'InstallSnapshot')
-    throw new Error(`invariant broken: ${event.type} brings no snapshot`);
+    throw new Error(`invariant broken: expected InstallSnapshot, got ${event.type}`);
   return event;
 }

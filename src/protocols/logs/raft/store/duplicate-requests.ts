@@ -1,7 +1,7 @@
 /**
- * Requests that a client sends again while its session is known (dissertation 6.3): one that was executed is answered
- * from the table of sessions, and one that is in the log is answered when it is applied. Neither is appended again, so that
- * a client that hears no answer does not fill the log. Without sessions nobody knows, and it is.
+ * Deduplicates retried requests of a client with a session (dissertation 6.3). An executed request gets the cached
+ * result, and one that is already in the log gets its response when it is applied. Neither is appended again, so
+ * retries do not fill the log. Without sessions a retry cannot be recognised and is appended.
  */
 import type { PlainData } from '../../../../model/data/plain-data.ts';
 import { send } from '../../../../model/machine/effects.ts';
@@ -13,46 +13,46 @@ import type { Command } from '../messages.ts';
 
 export function duplicateRequestRules(machine: StateMachine | SessionStateMachine) {
   const hasSessions = 'answered' in machine;
-  const answered = (seen: RuleArgs): PlainData | undefined => {
-    const { context, event } = seen;
+  const cachedResult = (args: RuleArgs): PlainData | undefined => {
+    const { context, event } = args;
     if (!hasSessions || event.type !== 'Request') return undefined;
     const { type } = (event.command ?? {}) as { readonly type?: unknown };
     if (type !== 'register') return machine.answered(context.state, event.command);
-    // The table does not say who has registered, but the log does. A session is known by the index of its entry.
-    const index = indexOf(seen);
+    // The session table does not record who registered, but the log does. A session id is the index of its entry.
+    const index = indexOf(args);
     return index !== undefined && index <= context.applied ? { session: index } : undefined;
   };
   return {
     guards: {
-      isExecuted: (seen: RuleArgs) => answered(seen) !== undefined,
-      /** In the log and not applied yet, or waiting for the disk. */
-      isUnderWay: (seen: RuleArgs) =>
+      isExecuted: (args: RuleArgs) => cachedResult(args) !== undefined,
+      /** In the log but not applied yet, or waiting for the disk. */
+      isUnderWay: (args: RuleArgs) =>
         hasSessions &&
-        (seen.context.waiting.some(isOf(seen)) || (indexOf(seen) ?? 0) > seen.context.applied),
+        (args.context.waiting.some(isOf(args)) || (indexOf(args) ?? 0) > args.context.applied),
     },
     actions: {
-      answerAgain: base.emit((seen) =>
-        send(senderOf(seen.event), {
+      answerAgain: base.emit((args) =>
+        send(senderOf(args.event), {
           type: 'Response' as const,
-          serial: 'serial' in seen.event ? seen.event.serial : 0,
-          result: answered(seen) ?? null,
+          serial: 'serial' in args.event ? args.event.serial : 0,
+          result: cachedResult(args) ?? null,
         }),
       ),
     },
   };
 }
 
-/** Whether a command is the one of the request, sent before. */
+/** Matches the command of an earlier copy of this request. */
 function isOf({ event }: RuleArgs): (command: Pick<Command, 'client' | 'serial'>) => boolean {
   return ({ client, serial }) =>
     event.type === 'Request' && client === event.from && serial === event.serial;
 }
 
-/** The index of the last entry in the log that has the request. */
-function indexOf(seen: RuleArgs): number | undefined {
-  const { log } = seen.context;
+/** The index of the last entry that holds this request. */
+function indexOf(args: RuleArgs): number | undefined {
+  const { log } = args.context;
   const first = snapshotIndex(log) + 1;
-  const isSame = isOf(seen);
+  const isSame = isOf(args);
   const place = entriesFrom(log, first).findLastIndex(
     (entry) => entry.type === 'command' && isSame(entry),
   );

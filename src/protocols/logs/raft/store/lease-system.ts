@@ -1,11 +1,13 @@
-/** The store on Raft whose leader answers reads within a lease: linearizable while clocks keep within a bound. */
+/** The key-value store on Raft with lease reads. It is linearizable while clock drift stays within the bound. */
 import { constant } from '../../../../model/data/distribution.ts';
 import type { Fault } from '../../../../model/situation/faults.ts';
 import type { Scenario } from '../../../../model/situation/scenario.ts';
 import { variant } from '../../../../model/system/system.ts';
 import { kvRaft } from './system.ts';
 
-/** Messages and disks are quick beside the election timeout, so that a new leader is there soon after the lease. */
+/**
+ * Messages and writes are fast compared with the election timeout, so a new leader follows soon after the lease ends.
+ */
 const quick = { latency: constant(1), forceLatency: constant(1), horizonMs: 3000 } as const;
 
 /** s1 leads, and s2 next. */
@@ -23,7 +25,7 @@ const drift = (node: string, percent: number): Fault => ({
   atMs: 0,
 });
 
-/** The leader's clock loses as much as it may, the others' gain as much as they may. */
+/** The worst case: the leader's clock is slow by the full drift, and the other clocks are fast by it. */
 const apart = (percent: number): readonly Fault[] => [
   drift('s1', -percent),
   drift('s2', percent),
@@ -34,8 +36,8 @@ const put = { type: 'PUT', key: 'k1', value: 'new ' } as const;
 const get = { type: 'GET', key: 'k1' } as const;
 
 /**
- * s1 sends its last heartbeat at 253 ms and is cut off with c1. c2 asks it in vain, and 150 ms later s2, which leads
- * since 382 ms; c1 reads at s1 all the while.
+ * s1 sends its last heartbeat at 253 ms and is then partitioned together with c1. c2 gets no response from s1 and
+ * retries 150 ms later at s2, the leader since 382 ms. Meanwhile c1 keeps reading from s1.
  */
 const deposed = (driftPercent: number): Omit<Scenario, 'description'> => ({
   parameters: { ...parameters, driftPercent },
@@ -76,7 +78,7 @@ export const kvRaftLeases = variant(kvRaft, 'leases', {
     'The store on Raft whose leader answers reads by itself within a lease, by clocks of bounded drift.',
   parameters: { leases: true },
   timing: 'timed',
-  // Readings of clocks have no end, so that a check needs one.
+  // Clock values are unbounded, so a check needs a time limit.
   scope: { crashes: 0, ticks: 4, latency: '0', forceLatency: '0', drift: '1/10' },
   scenarios: leaseScenarios,
 });

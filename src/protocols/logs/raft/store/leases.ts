@@ -1,12 +1,11 @@
 /**
- * Reads within a lease (dissertation 6.4.1). Servers that have answered a leader vote for no other candidate before the
- * shortest election timeout is over. So a leader that a majority has answered may answer reads alone for that time,
- * counted by its own clock from the sending of the answered message, and shortened by the drift of clocks.
- * A leader gives its lease up before it tells another server to take over (6.4.1), and holds none again in its term:
- * that message may arrive at any time, also after the transfer has been given up.
+ * Lease reads (dissertation 6.4.1). A server that has heard from a leader votes for no other candidate during the
+ * minimum election timeout. So once a majority has acknowledged a message, the leader can serve reads locally for that
+ * long, measured on its own clock from when it sent the message and reduced by the clock drift bound.
  *
- * A lease rests on a promise: a server that has heard a leader ignores candidates for that timeout, unless the leader
- * itself has chosen them. It keeps this promise when it hears of a higher term, and when it restarts.
+ * A leader gives up its lease before it sends TimeoutNow and takes none again in that term, because the message can
+ * arrive at any time, even after the transfer was aborted. A follower keeps its promise not to vote when it sees a
+ * higher term and when it restarts.
  */
 import { send } from '../../../../model/machine/effects.ts';
 import type { StateMachine } from '../../key-value-store/state-machine.ts';
@@ -23,18 +22,18 @@ import { reachedByQuorum } from '../membership/configuration.ts';
 import { readOf } from './read-index.ts';
 
 /**
- * How long a lease lasts by the clock of who holds it, where clocks run at most `driftPercent` fast or slow: the
- * election timeout by the ratio of the slowest clock to the fastest one (the clock drift bound of 6.4.1).
+ * The lease duration on the leader's clock if clocks run at most `driftPercent` fast or slow: the election timeout
+ * times the ratio of the slowest clock rate to the fastest (the clock drift bound of 6.4.1).
  */
 export function leaseMs(electionMinMs: number, driftPercent: number): number {
   return Math.floor((electionMinMs * (100 - driftPercent)) / (100 + driftPercent));
 }
 
-/** What the server's clock shows, where it looks at it. */
+/** The server's clock reading. Without leases it has no clock. */
 const clockOf = (event: ServerEvent): number =>
   (event as { readonly now?: number }).now ?? Number.POSITIVE_INFINITY;
 
-/** When the leader sent what a majority, itself included, has answered since; undefined before that. */
+/** The latest send time that a majority, including the leader, has acknowledged; undefined if there is none. */
 export function renewedAt(context: ServerContext): number | undefined {
   const { self, renewed } = context;
   if (renewed === null) return undefined;
@@ -52,7 +51,7 @@ export const leaseGuards = {
 };
 
 export const leaseActions = {
-  /** The latest of what each has answered: answers may overtake each other. */
+  /** Keeps the maximum for each follower, because responses can be reordered. */
   noteRenewal: base.assign(({ context: { renewed }, event }) => {
     const sentAt = 'sentAt' in event ? event.sentAt : undefined;
     if (sentAt === undefined || renewed === null || sentAt <= (renewed[senderOf(event)] ?? -1))
@@ -60,13 +59,13 @@ export const leaseActions = {
     return { renewed: { ...renewed, [senderOf(event)]: sentAt } };
   }),
   giveUpLease: base.assign({ renewed: null }),
-  /** After a restart it may have promised what it does not remember. */
+  /** A restarted server may have forgotten a promise, so it waits one timeout before it votes. */
   waitOutLeases: base.enqueueActions(({ context, enqueue }) => {
     if (context.leaseMs > 0 && context.hearsLeader) enqueue(restartLeaderTimeout);
   }),
 };
 
-/** Answers a read from the state that is applied, which is all that is committed. */
+/** Serves a read from the state machine, which has applied all committed entries. */
 export const leaseReadActions = ({ read }: StateMachine) => ({
   answerRead: base.emit(({ context, event }) => {
     const { client, serial, query } = readOf(event);
@@ -80,10 +79,10 @@ export const leaseReadActions = ({ read }: StateMachine) => ({
 
 type SentAt = { readonly sentAt?: number };
 
-/** What a leader writes on each message, so that the answer says how old the promise is. */
+/** The leader puts its clock on each request, so that the response shows when the follower's promise began. */
 export const stampSentAt = ({ leaseMs: held }: ServerContext, event: ServerEvent): SentAt =>
   held > 0 ? { sentAt: clockOf(event) } : {};
 
-/** What its receiver copies from it. */
+/** The follower echoes it in the response. */
 export const echoSentAt = (event: ServerEvent): SentAt =>
   'sentAt' in event && event.sentAt !== undefined ? { sentAt: event.sentAt } : {};

@@ -1,7 +1,7 @@
 /**
- * Linearizable reads that write nothing to the log (ReadIndex, dissertation 6.4). A read sees what was committed
- * when it was asked: the leader notes its commit index, confirms by a new round of heartbeats that no server leads a
- * later term, waits until that index is applied, and answers. One round serves all reads that came before it began.
+ * Linearizable reads without a log write (ReadIndex, dissertation 6.4). The leader records its commitIndex, confirms
+ * with a new round of heartbeats that it is still the leader, waits until that index is applied, and responds. One
+ * round serves all reads that arrived before it began.
  */
 
 import { send } from '../../../../model/machine/effects.ts';
@@ -13,26 +13,26 @@ import type { Read } from '../messages.ts';
 
 export const readGuards = {
   /**
-   * Without a committed entry of its own term a leader does not know what is committed: an earlier leader may
-   * have answered for more (6.4, step 1).
+   * Until it commits an entry of its own term, a leader's commitIndex may lag behind its predecessor's (6.4, step 1).
    */
-  hasOwnCommit: ({ context: { commit, log, term } }: RuleArgs) =>
-    commit > 0 && termAt(log, commit) === term,
+  hasOwnCommit: ({ context: { commit: commitIndex, log, term: currentTerm } }: RuleArgs) =>
+    commitIndex > 0 && termAt(log, commitIndex) === currentTerm,
   mayBeginRound: ({ context: { reads, round } }: RuleArgs) =>
     reads.length > 0 && round.reads.length === 0,
   isRoundConfirmed: ({ context }: RuleArgs) =>
     context.round.reads.length > 0 &&
     isMajority(context, [context.self, ...context.round.answered]),
-  hasAppliedReadIndex: ({ context: { applied, round } }: RuleArgs) => applied >= round.index,
+  hasAppliedReadIndex: ({ context: { applied: lastApplied, round } }: RuleArgs) =>
+    lastApplied >= round.index,
 };
 
 export const readActions = {
   noteRead: base.assign(({ context, event }) => ({ reads: [...context.reads, readOf(event)] })),
-  beginRound: base.assign(({ context: { commit, reads, round } }) => ({
+  beginRound: base.assign(({ context: { commit: commitIndex, reads, round } }) => ({
     reads: [],
-    round: { number: round.number + 1, index: commit, reads, answered: [] },
+    round: { number: round.number + 1, index: commitIndex, reads, answered: [] },
   })),
-  /** Any answer of this term in that round shows that the follower has not seen a later leader. */
+  /** Any response of this term and round shows that the follower has not seen a later leader. */
   countAnswer: base.assign(({ context: { round }, event }) => {
     const isOfRound = 'round' in event && event.round === round.number && round.reads.length > 0;
     return isOfRound && !round.answered.includes(senderOf(event))
@@ -44,7 +44,7 @@ export const readActions = {
   })),
 };
 
-/** Answers each read of the round from the state that is applied. */
+/** Serves each read of the round from the state machine. */
 export const readIndexActions = ({ read }: StateMachine) => ({
   answerReads: base.enqueueActions(({ context, enqueue }) => {
     for (const { client, serial, query } of context.round.reads)
@@ -57,6 +57,6 @@ export const readIndexActions = ({ read }: StateMachine) => ({
 export const noRound: ReadRound = { number: 0, index: 0, reads: [], answered: [] };
 
 export function readOf(event: ServerEvent): Read {
-  if (event.type !== 'Read') throw new Error(`invariant broken: ${event.type} reads nothing`);
+  if (event.type !== 'Read') throw new Error(`invariant broken: expected Read, got ${event.type}`);
   return { client: event.from, serial: event.serial, query: event.query };
 }

@@ -4,17 +4,17 @@ import type { Scenario } from '../../../../model/situation/scenario.ts';
 
 const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
 const inTurn = { standing: 's1 s2 s3 s1 s2 s3' } as const;
-/** Of the operations that the clients declare. */
+/** These are among the operations that the clients declare. */
 const append = { type: 'APPEND', key: 'k1', value: 'c1.1 ' } as const;
 const put = { type: 'PUT', key: 'k1', value: 'c1.2 ' } as const;
 const get = { type: 'GET', key: 'k1' } as const;
-/** c1 only reads, and never hears of a new leader by a write; c2 only writes. So stale reads are seen. */
+/** c1 only reads, so no write redirects it to a new leader, and c2 only writes. This exposes stale reads. */
 const reads = Array.from({ length: 8 }, () => ({ process: 'c1', operation: get }));
 const writes = Array.from({ length: 6 }, (_, index) => ({
   process: 'c2',
   operation: { type: 'PUT', key: 'k1', value: `c2.${index + 1} ` },
 }));
-/** Each server hands leadership over to the next one, as soon as it leads. */
+/** Each server transfers leadership to the next one as soon as it is elected. */
 const transfers = ['s1', 's2', 's3'].map((process, index) => ({
   process,
   operation: {
@@ -52,7 +52,7 @@ export const storeScenarios = {
     ],
     faults: [
       { fault: 'partition', groups: [['s1', 'c1']], atMs: 292, forMs: 1000 },
-      // The entry by which s2 would learn what is committed.
+      // Drops the entry from which s2 would learn the commit index.
       { fault: 'loss', probability: 1, links: [['s2', 's3']], atMs: 446, forMs: 10 },
     ],
   },

@@ -1,12 +1,12 @@
-/** A replicated key-value store on Raft: linearizable for clients that send again what was not answered. */
+/** A replicated key-value store on Raft. It is linearizable although clients retry after a timeout. */
 import { constant } from '../../../../model/data/distribution.ts';
 import { onceForBoth } from '../../../../model/data/once.ts';
-import { integer } from '../../../../model/data/parameters.ts';
 import type { Address } from '../../../../model/machine/effects.ts';
 import { defineProcess, replicate } from '../../../../model/machine/process.ts';
 import { defineSystem } from '../../../../model/system/system.ts';
 import type { View } from '../../../../model/system/view.ts';
 import { withIncarnations } from '../../incarnations.ts';
+import { storeParameters } from '../../key-value-store/client-session.ts';
 import { keyValueStore, storeOperations } from '../../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -25,7 +25,7 @@ import { storeScenarios } from './scenarios.ts';
 
 type StoreView = RaftView & Pick<View<Record<never, never>, Observed>, 'history'>;
 
-/** The entries of a log, and those that its snapshot stands for: what was applied up to its last one, if it was that one. */
+/** The entries of a log, preceded by the applied entries that its snapshot covers if the snapshot's term matches. */
 const withSnapshot = onceForBoth((entries: Observed['entries'], log: Log): readonly object[] => {
   const snapshot = snapshotOf(log);
   if (snapshot === undefined || entries[snapshot.index]?.term !== snapshot.term) return log;
@@ -35,7 +35,7 @@ const withSnapshot = onceForBoth((entries: Observed['entries'], log: Log): reado
   return [...covered, ...log];
 });
 
-/** The commands in the logs that are on disks. */
+/** The commands in the durable logs. */
 function disksOf(view: StoreView): Disks {
   const servers = serversOf(view);
   const logs = servers.map(({ address }) =>
@@ -44,7 +44,7 @@ function disksOf(view: StoreView): Disks {
   return { logs, needed: Math.floor(servers.length / 2) + 1 };
 }
 
-/** What the servers are asked by the environment: to hand leadership over, each to the next one. */
+/** An operation for each server: transfer leadership to the next one. */
 function transfersOf(servers: readonly Address[]): (self: Address) => readonly ServerEvent[] {
   return (self) => {
     const to = servers[(servers.indexOf(self) + 1) % servers.length] ?? self;
@@ -52,30 +52,14 @@ function transfersOf(servers: readonly Address[]): (self: Address) => readonly S
   };
 }
 
-/** Raft with sessions, ReadIndex and a store on top. */
+/** A key-value store on Raft, with client sessions and ReadIndex. */
 export const kvRaft = defineSystem({
   name: 'kv-raft',
   description:
     'A key-value store on Raft, with client sessions and linearizable reads (ReadIndex).',
   parameters: {
     ...clusterParameters,
-    clients: integer(2, { min: 1, max: 100, description: 'clients, named c1, c2, ...' }),
-    operations: integer(4, {
-      min: 0,
-      max: 1000,
-      description: 'operations of each client: appends, puts and gets in turn',
-    }),
-    keys: integer(1, { min: 1, max: 100, description: 'keys that the operations go through' }),
-    sessions: {
-      kind: 'parameter',
-      default: true,
-      description: 'clients register, and what they send again is not executed again',
-    },
-    sessionsKept: integer(100, {
-      min: 1,
-      max: 10_000,
-      description: 'sessions that the servers remember, those that were used last',
-    }),
+    ...storeParameters,
     transfers: {
       kind: 'parameter',
       default: false,

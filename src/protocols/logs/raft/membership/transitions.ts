@@ -1,0 +1,66 @@
+/** The transitions of the server for membership changes and leadership transfer. */
+import { and, not } from 'xstate';
+import { becomeCandidate } from '../core/election.ts';
+import { replicateAndPersist } from '../core/replication.ts';
+import { orderTransitions } from './admin-requests.ts';
+
+/** An election that the leader requested skips pre-vote, and voters grant it although they have a leader (3.10). */
+export const onTimeoutNow = {
+  guard: and(['isCurrentTerm', 'mayStand', 'isElectable']),
+  target: '.candidate',
+  actions: becomeCandidate.map((action) =>
+    action === 'requestVotes' ? 'requestVotesAtOnce' : action,
+  ),
+} as const;
+
+/** How a leader handles an admin request, whether it is a message or an operation of the environment. */
+export const onAdminRequest = [
+  ...orderTransitions,
+  {
+    guard: and(['isTransferOrder', 'mayBeginTransfer']),
+    actions: ['markOrdered', 'beginTransfer', 'watchTransfer'],
+  },
+  {
+    guard: and(['isChangeOrder', 'mayBeginChange', 'isConfigurationCommitted', 'bringsNewcomers']),
+    actions: ['markOrdered', 'beginChange', 'watchCatchUp', 'replicate', 'advanceAll'],
+  },
+  {
+    guard: and(['isChangeOrder', 'mayBeginChange', 'isConfigurationCommitted']),
+    actions: ['markOrdered', 'beginChange'],
+  },
+] as const;
+
+/** The new servers have caught up, and no other configuration change is in progress. */
+const mayConfigure = [
+  'hasChange',
+  'isRoundOver',
+  'hasOwnCommit',
+  'isConfigurationCommitted',
+  not('isWriting'),
+] as const;
+const configure = [
+  'stopCatchUp',
+  'endChange',
+  'markConfiguration',
+  ...replicateAndPersist,
+] as const;
+
+/** The eventless transitions of a leader that drive a transfer or a change to its end. */
+export const membershipTransitions = [
+  { guard: 'isTargetUpToDate', actions: ['giveUpLease', 'noteSent', 'sendTimeoutNow'] },
+  {
+    guard: and(['isJoint', 'hasOwnCommit', 'isConfigurationCommitted', not('isWriting')]),
+    actions: ['appendNew', 'markConfiguration', ...replicateAndPersist],
+  },
+  { guard: 'isRemoved', target: 'follower', actions: ['stepDown', 'forgetLeader'] },
+  {
+    guard: and(['hasChange', 'isRoundOver', 'wasRoundSlow', 'hasRoundsLeft']),
+    actions: ['beginCatchUpRound', 'watchCatchUp'],
+  },
+  {
+    guard: and(['hasChange', 'isRoundOver', 'wasRoundSlow']),
+    actions: ['stopCatchUp', 'answerGivenUp', 'endChange'],
+  },
+  { guard: and([...mayConfigure, 'isOneServer']), actions: ['appendConfiguration', ...configure] },
+  { guard: and([...mayConfigure]), actions: ['appendJoint', ...configure] },
+] as const;
