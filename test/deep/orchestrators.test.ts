@@ -1,0 +1,12 @@
+/** Ten thousand generated combinations of workflows, orchestrators and faults against the oracle: about 17 CPU minutes. */
+import { expect, test } from 'vitest';
+import { survey } from '../patterns/orchestrators/oracle/survey.ts';
+
+test.for([11, 12, 13, 14, 15, 16, 17, 18, 19, 20])(
+  '1,000 cases of seed %i agree with the oracle',
+  async (seed, { annotate }) => {
+    const counts = survey(seed, 1000);
+    await annotate(JSON.stringify(counts));
+    expect(counts.agreed + counts.blocked + counts.diverged).toBe(1000);
+  },
+);

@@ -1,0 +1,68 @@
+/** Generated workflows under every orchestrator, with faults, policies, deployments and operators, against the oracle. */
+import { expect, test } from 'vitest';
+import { assign } from 'xstate';
+import type { Variation } from '../../../src/index.ts';
+import type { Case } from './oracle/cases.ts';
+import { compared } from './oracle/compared.ts';
+import { type Program, workflowOf } from './oracle/programs.ts';
+import { survey } from './oracle/survey.ts';
+
+test('a seeded sample agrees with the oracle, except that 2PC blocks and 3PC diverges', () => {
+  expect(survey(1, 150).agreed).toBeGreaterThan(120);
+});
+
+const name = '';
+const task = (service: 'fast' | 'slow'): Program => ({ name, kind: 'task', service });
+const crash = (afterMs: number, node = 1) => ({ node, afterMs, forMs: 5 });
+const quiet: Omit<Case, 'program'> = {
+  coordination: 'central',
+  policies: 'none',
+  seed: 1,
+  isEarly: false,
+  hasIds: false,
+  release: null,
+  operator: null,
+  compactAfter: 1000,
+  crashes: [],
+  fault: 'none',
+};
+const nothing = assign({}) as never;
+
+test.each<[string, Program, Partial<Case>, NonNullable<Variation['provide']>]>([
+  [
+    'a service forgets that it has failed',
+    { name, kind: 'atomic', spans: 'saga', hasLast: true },
+    {},
+    { 'service-desk': { guards: { hasFailedBefore: () => false } } },
+  ],
+  [
+    'the log is not replayed',
+    { name, kind: 'race', parts: [task('slow'), task('fast')] },
+    { crashes: [crash(50)] },
+    { 'orchestrator-desk': { guards: { canPlay: () => false }, actions: { catchUp: nothing } } },
+  ],
+  [
+    'a child cannot be cancelled after a failover',
+    { name, kind: 'deadline', against: 'child' },
+    { coordination: 'raft', crashes: [crash(50)] },
+    { 'orchestrator-desk': { guards: { isItsCaller: () => false } } },
+  ],
+  [
+    'unfinished workflows are not resumed',
+    task('slow'),
+    { crashes: [crash(30)] },
+    { 'orchestrator-desk': { actions: { startAgain: nothing } } },
+  ],
+  [
+    'a request before the first election is dropped',
+    task('fast'),
+    { coordination: 'paxos', isEarly: true },
+    { journal: { actions: { keepRequest: nothing } } },
+  ],
+])('the oracle notices when %s', (_, body, changes, provide) => {
+  const runs = [1, 2, 3, 4, 5, 6, 7, 8].map((seed): Case => {
+    return { ...quiet, ...changes, seed, program: workflowOf(body) };
+  });
+  expect(runs.map((one) => compared(one).result)).toEqual(runs.map(() => 'agrees'));
+  expect(runs.some((one) => compared(one, { provide }).result !== 'agrees')).toBe(true);
+});

@@ -1,0 +1,283 @@
+/** Runs a generated case on a real orchestrator, and compares what happened with the oracle. */
+import { createMachine, emit, setup } from 'xstate';
+import {
+  type AnySystem,
+  constant,
+  defineProcess,
+  defineSystem,
+  type Effect,
+  type Fault,
+  mark,
+  type ProcessView,
+  type Received,
+  run,
+  uniform,
+  type Variation,
+  type View,
+  variant,
+} from '../../../../src/index.ts';
+import { servicesOf as servicesIn } from '../../../../src/patterns/composition/plan.ts';
+import {
+  bulkhead,
+  circuitBreaker,
+  type EffectRecord,
+  type Failed,
+  failover,
+  fallback,
+  type Policy,
+  type Reply,
+  retry,
+  type Services,
+  timeout,
+  withOrchestrator,
+  withOrchestrators,
+} from '../../../../src/patterns/index.ts';
+import { haveOneLog } from '../../../../src/patterns/orchestrators/distributed-properties.ts';
+import type { ServiceData } from '../../../../src/patterns/order/service-data.ts';
+import { entriesOf } from '../../../../src/patterns/services/table.ts';
+import type { Case } from './cases.ts';
+import { againMs, isUnknown, services, workflowsOf } from './compiled.ts';
+import { gate, next } from './programs.ts';
+import { type End, isAllowed } from './reference.ts';
+
+const retried = retry({ attempts: 3, backoff: { kind: 'constant', ms: 10 } });
+const limit = timeout({ after: uniform(20, 60) });
+const breaker = circuitBreaker({ window: { kind: 'consecutive', failures: 2 } });
+const stacks: Readonly<Record<Case['policies'], Readonly<Record<string, readonly Policy[]>>>> = {
+  none: {},
+  retry: { flaky: [retried], late: [retried], narrow: [retried] },
+  all: { flaky: [retried, breaker, bulkhead({ limit: 1 }), limit], declines: [retried] },
+  fallback: { flaky: [fallback({ give: { kind: 'value', value: 'fallback' } }), limit] },
+  failover: { flaky: [failover({ targets: ['flaky', 'backup'] })] },
+};
+
+const tickMs = 100;
+const horizonMs = 7000;
+const requestMs = ({ isEarly, coordination }: Case): number =>
+  isEarly || coordination === 'central' ? 10 : 200;
+
+/** Sends the request until it has a response. Without faults it sends it once. */
+function client(all: Services<string>, one: Case) {
+  const isOnce = one.crashes.length === 0 && one.fault === 'none';
+  const machine = setup({
+    types: {} as { events: Received<Reply | Failed>; emitted: Effect },
+    actions: {
+      request: emit(all.call('main', 'k', 0)),
+      note: emit(({ event }) => mark('response', event)),
+    },
+  }).createMachine({
+    id: 'client',
+    initial: 'idle',
+    on: {
+      reply: { target: '.served', actions: 'note' },
+      failed: { target: '.served', actions: 'note' },
+    },
+    states: {
+      idle: { after: { [requestMs(one)]: 'waiting' } },
+      waiting: {
+        entry: 'request',
+        after: isOnce ? {} : { 200: { target: 'waiting', reenter: true } },
+      },
+      served: {},
+    },
+  });
+  return defineProcess({ machine });
+}
+
+const metronome = defineProcess({
+  machine: createMachine({
+    id: 'metronome',
+    after: { [tickMs]: { target: '#metronome', reenter: true, actions: emit(mark('tick')) } },
+  }),
+});
+
+function faultsOf(one: Case): readonly Fault[] {
+  const isCentral = one.coordination === 'central';
+  const start = requestMs(one);
+  const crashes = one.crashes.map(({ node, afterMs, forMs }): Fault => {
+    return {
+      fault: 'crash',
+      node: `orchestrator${isCentral ? 1 : node}`,
+      atMs: start + afterMs,
+      forMs,
+    };
+  });
+  const during = { atMs: start + 20 + (one.seed % 40), forMs: 400 };
+  switch (one.fault) {
+    case 'none':
+      return crashes;
+    case 'loss':
+    case 'duplication': {
+      // 3PC takes silence for a crash, so messages between orchestrators must not be lost.
+      const links = services.ids.flatMap((id) => [
+        ['orchestrator1', id] as const,
+        [id, 'orchestrator1'] as const,
+      ]);
+      return [...crashes, { fault: one.fault, probability: 0.3, links, atMs: start, forMs: 600 }];
+    }
+    case 'service':
+      return [
+        ...crashes,
+        ...['late', 'flaky', 'stock'].map(
+          (node): Fault => ({ fault: 'crash', node, atMs: during.atMs + 60, forMs: 20 }),
+        ),
+      ];
+    case 'death':
+      return [{ fault: 'crash', node: 'orchestrator1', atMs: start + 20 }];
+    case 'partition': {
+      const others = isCentral ? ['slow'] : ['orchestrator2', 'orchestrator3'];
+      const links = others.flatMap((id) => [
+        ['orchestrator1', id] as const,
+        [id, 'orchestrator1'] as const,
+      ]);
+      return [{ fault: 'partition', links, ...during }];
+    }
+  }
+}
+
+function operationsOf(one: Case) {
+  const process = one.coordination === 'central' ? 'orchestrator1/desk' : 'orchestrator1/journal';
+  const step = `main:k:${gate}`;
+  const acts = {
+    cancel: { type: 'CANCEL_WORKFLOW', workflow: 'main', key: 'k' },
+    skip: { type: 'SKIP_STEP', step, output: 'skipped' },
+    retry: { type: 'RETRY_STEP', step },
+  };
+  const deploy = { process, operation: { type: 'DEPLOY', release: 2 }, afterMs: requestMs(one) };
+  const { release, operator } = one;
+  const deploys = release === null ? [] : [deploy];
+  if (operator === null) return deploys;
+  const afterMs = operator.afterMs + (release === null ? requestMs(one) : 0);
+  return [...deploys, { process, operation: acts[operator.act], afterMs }];
+}
+
+function servicesOf(one: Case): Services<string> {
+  const { program, release, coordination, compactAfter } = one;
+  const hasIds = one.hasIds || release !== null;
+  const first = workflowsOf(program, { hasIds, isAudited: () => false });
+  const isAudited = (name: string) => next(name, release) % 3 === 0;
+  const second = release === null ? {} : workflowsOf(program, { hasIds, isAudited });
+  const workflows = Object.fromEntries(
+    Object.entries(first).map(([id, own]) => [id, second[id] ? [own, second[id]] : own]),
+  );
+  const called = Object.values(first).flatMap((workflow) => [...servicesIn(workflow)]);
+  const policies = Object.entries(stacks[one.policies]).filter(([id]) => called.includes(id));
+  const options = {
+    again: constant(againMs),
+    deploys: [],
+    ...(policies.length > 0 && { policies: Object.fromEntries(policies) }),
+  };
+  return coordination === 'central'
+    ? withOrchestrator(services, workflows, { ...options, id: 'orchestrator1', compactAfter })
+    : withOrchestrators(services, workflows, { ...options, coordination });
+}
+
+interface Observed {
+  readonly ticks: number;
+  readonly responses: readonly End[];
+}
+
+function endOf(response: Reply | Failed): End {
+  if (response.type === 'reply') return response.output as number;
+  if (response.error === 'cancelled') return 'cancelled';
+  return isUnknown(response.error) ? 'unknown' : 'failed';
+}
+
+const hasSteps = ({ all }: View): boolean =>
+  (all as readonly ProcessView[]).some(({ address }) => /^orchestrator.*step\//.test(address));
+
+/** The effects on the disks of the services. The new steps of a release are optional, so they count only if repeated. */
+function effectsIn(view: View): readonly string[] {
+  const recorded = (id: string) =>
+    (view.records(`${id}/desk`).durable as readonly EffectRecord[]).map(
+      ({ output }) => `${output}`,
+    );
+  const taken = (id: string) => {
+    const { context } = view.processes[`${id}/units` as never] as { context?: ServiceData };
+    return (context === undefined ? [] : entriesOf(context.rows)).flatMap(
+      ([row, { free, held }]) =>
+        held > 0 ? [`locked ${row}`] : Array.from({ length: 1 - free }, () => row),
+    );
+  };
+  return [
+    ...['fast', 'slow', 'late', 'narrow', 'declines', 'flaky', 'backup'].flatMap(recorded),
+    ...['stock', 'credit'].flatMap(taken),
+    ...recorded('audit').filter((one, index, all) => all.indexOf(one) !== index),
+  ];
+}
+
+export interface Comparison {
+  /** `blocked`: no response, and an orchestrator is dead. `diverged`: two orchestrators have different logs. */
+  readonly result: 'agrees' | 'disagrees' | 'unfinished' | 'blocked' | 'diverged';
+  readonly hasRecovered: boolean;
+  readonly responses: readonly End[];
+  readonly effects: readonly string[];
+}
+
+/** The run ends when all faults are over and the system has been idle for three ticks, which saves most heartbeats. */
+export function simulated(one: Case, rules: Variation = {}, trace = false) {
+  const all = servicesOf(one);
+  const faults = faultsOf(one);
+  const quietMs = Math.max(
+    0,
+    ...faults.map((fault) => (fault.atMs ?? 0) + ('forMs' in fault ? (fault.forMs ?? 0) : 0)),
+  );
+  const last = { busyAt: 0, isDiverged: false };
+  const isRunning = (view: View<never, Observed>): boolean => {
+    const { ticks, responses } = view.observed;
+    if (responses.length === 0 || ticks * tickMs <= quietMs || hasSteps(view))
+      last.busyAt = Math.max(last.busyAt, ticks);
+    if (one.coordination !== 'central' && !haveOneLog(view as never)) last.isDiverged = true;
+    return ticks < last.busyAt + 4 && !last.isDiverged;
+  };
+  const system = defineSystem({
+    name: 'generated',
+    parameters: { coordination: one.coordination as string },
+    nodes: () => ({ client: client(all, one), metronome, ...all.nodes }),
+    observe: {
+      initial: { ticks: 0, responses: [] } as Observed,
+      on: (observed, { name, data }) => {
+        if (name === 'tick') return { ...observed, ticks: observed.ticks + 1 };
+        if (name !== 'response') return observed;
+        return { ...observed, responses: [...observed.responses, endOf(data as Reply)] };
+      },
+    },
+    properties: ({ invariant }) => [invariant('running', isRunning as never)],
+  });
+  const done = run(variant(system as AnySystem, 'changed', rules) as AnySystem, {
+    seed: one.seed,
+    latency: uniform(1, 4),
+    forceLatency: uniform(0.1, 2),
+    horizonMs: one.fault === 'death' && blocks(one) ? 1500 : horizonMs,
+    operations: operationsOf(one),
+    faults,
+    trace,
+  });
+  return { done, view: done.end as View<never, Observed>, isDiverged: last.isDiverged };
+}
+
+/** A single orchestrator, and two-phase commit, cannot continue without the first orchestrator. */
+export const blocks = ({ coordination }: Case): boolean =>
+  coordination === 'central' || coordination === '2pc';
+
+export function compared(one: Case, rules?: Variation): Comparison {
+  const { done, view, isDiverged } = simulated(one, rules);
+  const { responses } = view.observed;
+  const effects = effectsIn(view as View);
+  const found = { hasRecovered: (done.metrics.marks.recovering ?? 0) > 0, responses, effects };
+  const [end] = responses;
+  if (isDiverged) return { ...found, result: 'diverged' };
+  if (end === undefined && one.fault === 'death') return { ...found, result: 'blocked' };
+  if (end === undefined || hasSteps(view as View)) return { ...found, result: 'unfinished' };
+  const permitted = {
+    // A failover, and a rejection after a recovery, leave open what an earlier attempt did.
+    unknown: one.policies === 'all' || one.policies === 'failover',
+    fallback: one.policies === 'fallback',
+    skip: one.operator?.act === 'skip',
+    cancel: one.operator?.act === 'cancel',
+  };
+  const agrees =
+    responses.every((other) => other === end) &&
+    isAllowed(one.program, { end, effects }, permitted);
+  return { ...found, result: agrees ? 'agrees' : 'disagrees' };
+}

@@ -1,0 +1,155 @@
+/**
+ * The oracle: a reference interpreter of workflows without a network, a log or a clock. It decides whether some execution
+ * of a program has exactly the observed result and the observed effects. It shares no code with the orchestrators.
+ */
+import { effectOf, gate, itemsOf, next, type Program, rounds, takesFirst } from './programs.ts';
+
+/**
+ * How a part ends. `failed`: its last call definitely had no effect. `unknown`: that call may have had one. `cancelled`:
+ * it was stopped from outside.
+ */
+export type End = number | 'failed' | 'unknown' | 'cancelled';
+
+interface Execution {
+  readonly end: End;
+  readonly effects: readonly string[];
+}
+
+/** What the environment of a run permits beyond the program. */
+export interface Permitted {
+  /** Calls of `flaky` can fail with an unknown outcome. */
+  readonly unknown: boolean;
+  /** Calls of `flaky` are answered by a fallback instead of failing. */
+  readonly fallback: boolean;
+  readonly skip: boolean;
+  readonly cancel: boolean;
+}
+
+/** Whether the program can end so with exactly these effects, each of them once. */
+export function isAllowed(program: Program, observed: Execution, permitted: Permitted): boolean {
+  const seen = new Set(observed.effects);
+  if (seen.size < observed.effects.length) return false;
+  if (observed.end === 'cancelled' && !permitted.cancel) return false;
+  return interpreter(seen, permitted)(program, 0).some(
+    ({ end, effects }) => end === observed.end && effects.length === seen.size,
+  );
+}
+
+const isValue = (end: End): end is number => typeof end === 'number';
+const ending = (effects: readonly string[], ...ends: readonly End[]): readonly Execution[] =>
+  ends.map((end) => ({ end, effects }));
+
+/** Equal executions count once, which keeps the products of branches small. */
+function distinct(executions: readonly Execution[]): readonly Execution[] {
+  return [...new Map(executions.map((one) => [`${one.end} ${one.effects}`, one])).values()];
+}
+
+/** Continues each execution for which `rest` has a continuation. */
+function continued(
+  executions: readonly Execution[],
+  rest: (end: End) => readonly Execution[] | undefined,
+): readonly Execution[] {
+  return distinct(
+    executions.flatMap(
+      (first) =>
+        rest(first.end)?.map(({ end, effects }) => {
+          return { end, effects: [...first.effects, ...effects] };
+        }) ?? [first],
+    ),
+  );
+}
+
+/** Every combination of the executions of two branches, with the ends that `endsOf` allows for it. */
+function combined(
+  [left = [], right = []]: readonly (readonly Execution[])[],
+  endsOf: (ends: readonly End[]) => readonly End[],
+): readonly Execution[] {
+  return distinct(
+    left.flatMap((one) =>
+      right.flatMap((other) =>
+        ending([...one.effects, ...other.effects], ...endsOf([one.end, other.end])),
+      ),
+    ),
+  );
+}
+
+const endsOfAll = (ends: readonly End[]): readonly End[] =>
+  ends.every(isValue) ? [next(...ends)] : ends.filter((end) => !isValue(end));
+
+/** A race that all branches lose fails with a list of errors, which says nothing about effects. */
+const endsOfRace = (ends: readonly End[]): readonly End[] => {
+  if (ends.some(isValue)) return ends.filter(isValue);
+  return ends.includes('cancelled') ? ['cancelled'] : ['failed'];
+};
+
+/** The executions of a part whose effects are all among those that were seen. Each part can be cancelled before it begins. */
+function interpreter(seen: ReadonlySet<string>, permitted: Permitted) {
+  const then = (first: readonly Execution[], part: (data: number) => readonly Execution[]) =>
+    continued(first, (end) => (isValue(end) ? part(end) : undefined));
+
+  function task(name: string, service: string, data: number): readonly Execution[] {
+    const effect = effectOf(name, data);
+    const either: End[] = ['cancelled'];
+    const without: End[] = [];
+    if (permitted.skip && name === gate) either.push(next(name, 'skipped', data));
+    if (service === 'flaky' && permitted.fallback) either.push(next(name, 'fallback', data));
+    else if (service !== 'fast' && service !== 'slow') without.push('failed');
+    if (service === 'flaky' && permitted.unknown) either.push('unknown');
+    return seen.has(effect)
+      ? ending([effect], next(name, 'done', data), ...either)
+      : ending([], ...without, ...either);
+  }
+
+  function executions(part: Program, data: number): readonly Execution[] {
+    switch (part.kind) {
+      case 'task':
+        return task(part.name, part.service, data);
+      case 'wait':
+      case 'deadline':
+        return ending([], data, 'cancelled');
+      case 'fail':
+        return ending([], 'failed', 'cancelled');
+      case 'atomic': {
+        const names = ['stock', 'credit', ...(part.hasLast ? ['last'] : [])];
+        const all = names.map((name) => effectOf(`${part.name}-${name}`, data));
+        const isDone = all.every((effect) => seen.has(effect));
+        return isDone
+          ? ending(all, next(part.name, next(`${part.name}-stock`, 'done', data)), 'cancelled')
+          : ending([], 'failed', 'cancelled');
+      }
+      case 'sequence':
+        return part.parts.reduce(
+          (before, step) => then(before, (value) => executions(step, value)),
+          ending([], data),
+        );
+      case 'parallel':
+      case 'race':
+        return combined(
+          part.parts.map((branch) => executions(branch, data)),
+          part.kind === 'race' ? endsOfRace : endsOfAll,
+        );
+      case 'forEach':
+        return combined(
+          itemsOf(data).map((item) => executions(part.body, item)),
+          endsOfAll,
+        );
+      case 'choice':
+        return executions(part.parts[takesFirst(data) ? 0 : 1], data);
+      case 'attempt':
+        return continued(executions(part.parts[0], data), (end) =>
+          end === 'failed' || end === 'unknown'
+            ? executions(part.parts[1], next(end, data))
+            : undefined,
+        );
+      case 'loop': {
+        let all = ending([], data);
+        for (let round = 0; round < rounds; round++)
+          all = then(all, (value) => executions(part.body, next(value)));
+        return all;
+      }
+      case 'child':
+        return executions(part.body, data);
+    }
+  }
+  return executions;
+}
