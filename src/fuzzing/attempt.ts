@@ -36,8 +36,9 @@ export function attempt(
   };
   try {
     const first = made(generated);
-    const { outcome, properties, virtualMs } = first.done;
-    const isOpen = outcome === 'stuck' || (outcome === 'unknown' && system.settled !== undefined);
+    const { outcome, verdict, properties, virtualMs } = first.done;
+    const mayWait = system.settled !== undefined || verdict === 'unknown';
+    const isOpen = outcome === 'stuck' || (outcome === 'unknown' && mayWait);
     if (!isOpen || properties.some(({ verdict }) => verdict === 'violated')) return first;
     const later = made({ ...generated, horizonMs: virtualMs + recoveryMs(instance) });
     // The shorter run shows the same violation.

@@ -1,7 +1,7 @@
 /** Fault schedules as generated data: drawn whole before the run, so that shrinking costs nothing extra. */
 import fc from 'fast-check';
 import { suggestion, UserMistake } from '../model/data/errors.ts';
-import type { NodeId } from '../model/machine/effects.ts';
+import { type NodeId, nodeOfAddress } from '../model/machine/effects.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Instance } from '../model/system/instance.ts';
@@ -11,6 +11,7 @@ import { crashPointsOf, pointName } from '../simulator/faults/crash-points.ts';
 import { promisesOf } from '../simulator/faults/promises.ts';
 import { run } from '../simulator/run.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
+import { livenessOf } from '../simulator/unfinished.ts';
 import { type Bounds, faultOf } from './generated-faults.ts';
 import { refuseUnknownOptions } from './known-options.ts';
 
@@ -112,6 +113,12 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
     const others = faults.reduce((sum, { weight }) => sum + weight, 0);
     faults.push({ arbitrary: pointedCrash(points, bounds, 1), weight: others + 2 });
   }
+  const busy = pointsDuringWork(instance, points);
+  if (busy.length > 0) {
+    // Recovery is tested only by a crash that interrupts accepted work, and by a restart.
+    const weight = Math.ceil(faults.reduce((sum, one) => sum + one.weight, 0) / 2);
+    faults.push({ arbitrary: pointedCrash(busy, { ...bounds, everyFaultEnds: true }, 0), weight });
+  }
   const records = points.flatMap(({ node, occurrences }) => {
     const own = occurrences.filter(({ isRecord }) => isRecord);
     return own.length === 0 ? [] : [{ node, occurrences: own }];
@@ -175,6 +182,28 @@ function pointsOf(
       return { message, times: count, isRecord: records.has(message) };
     });
     return occurrences.length === 0 ? [] : [{ node, occurrences }];
+  });
+}
+
+/** Generated runs have few operations, however many the scenario has. */
+const earlyOccurrences = 5;
+
+/** The first messages that the nodes which accept work, such as orchestrators, exchange with other nodes. */
+function pointsDuringWork(
+  instance: Instance,
+  points: readonly NodePoints[],
+): readonly NodePoints[] {
+  const workers = new Set(livenessOf(instance).map(({ address }) => nodeOfAddress(address)));
+  const external = new Set(
+    points
+      .filter(({ node }) => !workers.has(node))
+      .flatMap(({ occurrences }) => occurrences.map(({ message }) => message)),
+  );
+  return points.flatMap(({ node, occurrences }) => {
+    const early = occurrences
+      .filter(({ message }) => workers.has(node) && external.has(message))
+      .map((one) => ({ ...one, times: Math.min(one.times, earlyOccurrences) }));
+    return early.length === 0 ? [] : [{ node, occurrences: early }];
   });
 }
 

@@ -147,8 +147,7 @@ function mayHappen(instance: Instance, state: State, decision: Decision): boolea
 /** Whether nothing more can happen although the system should continue. */
 function isStuck(instance: Instance, state: State): boolean {
   return (
-    isDeadEnd(instance, state) &&
-    endingOf(instance.system, viewOf(instance, state)).outcome === 'stuck'
+    isDeadEnd(instance, state) && endingOf(instance, viewOf(instance, state)).outcome === 'stuck'
   );
 }
 

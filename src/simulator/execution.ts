@@ -26,6 +26,7 @@ import { isDisturbance } from './quiet-time.ts';
 import type { Streams } from './random.ts';
 import { microseconds } from './sampling.ts';
 import type { Timeline } from './timeline.ts';
+import { livenessOf } from './unfinished.ts';
 import type { WorkloadDriver } from './workload/workload-driver.ts';
 
 /** The parts of a simulation that an execution uses. */
@@ -47,7 +48,7 @@ export class Execution {
   state: State;
   /** Virtual time of the last decision, in microseconds. */
   decidedAt = 0;
-  /** Virtual time of the last fault, loss or operation, in microseconds. */
+  /** Virtual time of the last fault, loss, operation or progress of accepted work, in microseconds. */
   disturbedAt = 0;
   readonly schedules: readonly NodeSchedule[];
   /** Messages that nodes were processing when they crashed. They were dropped then; their second arrival is void. */
@@ -55,12 +56,15 @@ export class Execution {
   readonly #instance: Instance;
   readonly #parts: ExecutionParts;
   readonly #steps: ApplyOptions;
+  /** The events that are progress, by the address of their process. */
+  readonly #progress: ReadonlyMap<string, readonly string[]>;
   /** The number of immediate choices in the current step. */
   #inARow = 0;
 
   constructor({ instance, first, nodes, steps }: Prepared, parts: ExecutionParts) {
     this.#instance = instance;
     this.#parts = parts;
+    this.#progress = new Map(livenessOf(instance).map((one) => [one.address, one.progress]));
     // Who keeps a trace gets objects that no other run has. Where a link has a capacity, equal messages are told apart.
     const remembers = parts.traceLevel === 'off' && !parts.planner.links.haveCapacities;
     this.#steps = remembers ? { step: steps.begin().step } : {};
@@ -91,7 +95,7 @@ export class Execution {
     const step = apply(this.#instance, this.state, decision, this.#steps);
     this.state = step.state;
     this.decidedAt = now;
-    if (isDisturbance(decision)) this.disturbedAt = now;
+    if (isDisturbance(decision) || this.#isProgress(step.effects)) this.disturbedAt = now;
     recorder.decided(now);
     digest.number(now);
     digest.text(decision.type);
@@ -101,6 +105,16 @@ export class Execution {
       this.trace.push({ atUs: now, decision, effects });
     }
     return step;
+  }
+
+  #isProgress(effects: readonly Executed[]): boolean {
+    const progress = this.#progress;
+    return (
+      progress.size > 0 &&
+      effects.some(
+        (one) => one.type === 'step' && progress.get(one.process)?.includes(one.event.type),
+      )
+    );
   }
 
   /**

@@ -14,10 +14,11 @@ import type { Unstarted } from './horizon.ts';
 import type { Metrics } from './metrics/metrics.ts';
 import type { Outcome } from './options.ts';
 import { quietMs } from './quiet-time.ts';
+import { livenessOf, unfinishedIn } from './unfinished.ts';
 
 export interface Ending {
   readonly outcome: Outcome;
-  /** Why the run is blocked, or why nobody can tell how it would go on. */
+  /** Why the run is blocked, what is stuck, or why nobody can tell how it would go on. */
   readonly reason: string | undefined;
 }
 
@@ -25,11 +26,18 @@ export interface Ending {
  * How the run ended, by its last state. `isSuspended`: nodes were paused, or slow and needed, or messages were held
  * until the end, so that it could not go on, which the last state does not show.
  */
-export function endingOf(system: AnySystem, end: View, isSuspended = false): Ending {
-  if (isSettled(system, end) !== false) return { outcome: 'recovered', reason: undefined };
+export function endingOf(instance: Instance, end: View, isSuspended = false): Ending {
+  const { system } = instance;
+  const settled = isSettled(system, end);
+  const work = settled === true ? undefined : unfinishedIn(instance, end);
+  if (settled !== false && work === undefined) return { outcome: 'recovered', reason: undefined };
   const reason: string | undefined = system.blocked?.(end);
   if (reason !== undefined) return { outcome: 'blocked', reason };
   if (isSuspended) return { outcome: 'blocked', reason: suspendedWords };
+  if (work !== undefined && work.waitsFor === undefined)
+    return { outcome: 'stuck', reason: work.what };
+  if (work !== undefined && system.blocked === undefined)
+    return { outcome: 'blocked', reason: `${work.what}: ${work.waitsFor}` };
   const missing = system.blocked === undefined ? needsAllNodes(end) : undefined;
   return missing === undefined
     ? { outcome: 'stuck', reason }
@@ -45,6 +53,11 @@ export function isSettled(system: AnySystem, view: View): boolean | undefined {
   return truthOf(system.settled(view), `settled of "${system.name}"`);
 }
 
+/** Whether the system says that it has not settled, or, if it says nothing, a process has unfinished work. */
+export function isWaiting(instance: Instance, view: View): boolean {
+  return !(isSettled(instance.system, view) ?? unfinishedIn(instance, view) === undefined);
+}
+
 const suspendedWords = 'a node is paused or too slow, or messages are held until the end';
 
 /**
@@ -57,7 +70,7 @@ export function needsSlowNodes(instance: Instance, end: State, slow: readonly No
   const nodes = end.nodes.map((one, index) =>
     one.up && indexes.includes(index) ? crashed(one) : one,
   );
-  return endingOf(instance.system, viewOf(instance, { ...end, nodes })).outcome === 'blocked';
+  return endingOf(instance, viewOf(instance, { ...end, nodes })).outcome === 'blocked';
 }
 
 /** What a simulation knows of its end. */
@@ -80,7 +93,7 @@ export interface RunEnd {
  */
 export function endingOfRun(instance: Instance, end: View, run: RunEnd, metrics: Metrics): Ending {
   const { system } = instance;
-  const shown = endingOf(system, end, run.isSuspended);
+  const shown = endingOf(instance, end, run.isSuspended);
   // Who still waited when the run was ended might have gone on.
   if (run.isCutShort)
     return system.settled === undefined || shown.outcome === 'stuck'
@@ -91,10 +104,10 @@ export function endingOfRun(instance: Instance, end: View, run: RunEnd, metrics:
   if (run.beyond !== undefined)
     return { outcome: 'unknown', reason: `${horizonWords(run)}, before ${run.beyond.what}` };
   const reason =
-    system.settled === undefined
-      ? openAtEnd(instance, end, run, metrics)
-      : shown.outcome === 'stuck'
-        ? unrestAtEnd(instance, run)
+    shown.outcome === 'stuck'
+      ? unrestAtEnd(instance, run)
+      : system.settled === undefined
+        ? openAtEnd(instance, end, run, metrics)
         : undefined;
   return reason === undefined ? shown : { outcome: 'unknown', reason };
 }
@@ -108,7 +121,7 @@ function unrestAtEnd(instance: Instance, run: RunEnd): string | undefined {
 
 /** What is open at the end of a run whose system does not say when it has settled. */
 function openAtEnd(
-  { properties }: Instance,
+  instance: Instance,
   end: View,
   run: RunEnd,
   { operations, messages }: Metrics,
@@ -119,13 +132,17 @@ function openAtEnd(
   // Machines that mark the end of no operation do not say which are open.
   if (ended > 0 && open > 0)
     return `${when}, and ${open} operation${open === 1 ? ' has' : 's have'} no answer`;
-  const goals = (properties as readonly Property[]).filter((one) => one.kind === 'alwaysPossible');
+  const goals = (instance.properties as readonly Property[]).filter(
+    (one) => one.kind === 'alwaysPossible',
+  );
   const missed = goals.find(
     ({ from, premise, goal }) =>
       (from?.(end) ?? true) && (premise?.(end) ?? true) && goal(end) !== true,
   );
   if (missed !== undefined) return `${when}, and "${missed.name}" is not reached`;
   if (run.isSuspended) return suspendedWords;
+  // Every operation has ended, and the processes that accept work have none left.
+  if (ended > 0 && livenessOf(instance).length > 0) return undefined;
   // Without a goal nobody can tell what a lost message or a node that is down has left undone.
   const isDisturbed = messages.dropped > 0 || end.all.some(({ up }) => !up);
   return run.isOver && (goals.length > 0 || !isDisturbed)

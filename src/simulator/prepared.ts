@@ -95,7 +95,7 @@ function prepare(instance: Instance): Prepared {
       hasChoices: hosted.some(({ process }) => some(process.choices)),
       hasImmediate: instance.hasImmediateChoices,
       hasOperations: hasOperations(definition),
-      hasClock: hosted.some(({ process }) => process.clock === true),
+      hasClock: hosted.some(({ process }) => Boolean(process.clock)),
       start: first.effects.filter(
         (effect) => instance.placeOf(actorOf(effect)).node === definition.index,
       ),

@@ -125,7 +125,7 @@ export function replayPrefix(
       !isComplete || !endsWhereNothingMoves(header)
         ? undefined
         : footer.undecided === undefined
-          ? endingOf(system, end, footer.suspended)
+          ? endingOf(instance, end, footer.suspended)
           : { outcome: 'unknown', reason: footer.undecided },
     same: isComplete && isRecorded(system, instance, state, file),
     violated: [...violated],

@@ -17,7 +17,7 @@ import { judgeOf } from './judge.ts';
 import { refuseBadLinks } from './links.ts';
 import type { Metrics } from './metrics/metrics.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
-import { endingOfRun, needsSlowNodes } from './outcome.ts';
+import { endingOfRun, isWaiting, needsSlowNodes } from './outcome.ts';
 import { preparedFor, withOperations } from './prepared.ts';
 import { legalSeed } from './random.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
@@ -94,7 +94,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const { outcome, reason } = endingOfRun(instance, end, ending, metrics);
   // A `reachable` property that was not reached leaves the verdict alone; a spent budget does not.
   const unsure =
-    (outcome === 'unknown' && system.settled?.(end) === false) ||
+    (outcome === 'unknown' && isWaiting(instance, end)) ||
     properties.some(({ kind, verdict }) => kind === 'linearizable' && verdict === 'unknown');
   const verdict: Verdict =
     properties.some(isViolated) || outcome === 'stuck' ? 'violated' : unsure ? 'unknown' : 'holds';

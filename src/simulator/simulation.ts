@@ -6,7 +6,7 @@
 import { Digest } from '../model/data/digest.ts';
 import { UserMistake } from '../model/data/errors.ts';
 import type { NodeId } from '../model/machine/effects.ts';
-import type { Executed } from '../model/node/node.ts';
+import type { Executed, NodeDefinition } from '../model/node/node.ts';
 import { type Envelope, isHeld, runningAt } from '../model/node/node.ts';
 import { openChoices } from '../model/relation/choices.ts';
 import type { ActingDecision, DiskAnswer } from '../model/relation/decision.ts';
@@ -241,10 +241,10 @@ export class Simulation {
   /** Whether no node can ever change again; see {@link isAtRest}. */
   #isAtRest(): boolean {
     const { schedules, state } = this.#execution;
-    const readsClock = schedules.some(
-      ({ hasClock }, index) => hasClock && state.nodes[index]?.up === true,
+    const dependsOnTime = schedules.some(
+      ({ definition }, index) => readsClock(definition) && state.nodes[index]?.up === true,
     );
-    if (this.#timeline.faults > 0 || readsClock) return false;
+    if (this.#timeline.faults > 0 || dependsOnTime) return false;
     return isAtRest(this.instance, state, (index) => this.#execution.scheduleOf(index).crashes);
   }
 
@@ -427,6 +427,9 @@ export class Simulation {
     return this.#execution.scheduleOf(this.instance.node(id).index);
   }
 }
+
+const readsClock = ({ processes, families }: NodeDefinition): boolean =>
+  [...processes, ...families.values()].some(({ process }) => process.clock === true);
 
 /** The choice or timer of a process, by name; undefined for what others cause. */
 function ownAct(pending: Pending): string | undefined {

@@ -18,7 +18,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   findings: ['model'],
   workflows: ['model', 'findings', 'checker', 'reports', 'patterns'],
   protocols: ['model', 'histories', 'fuzzing'],
-  patterns: ['model', 'histories', 'fuzzing', 'monitoring', 'protocols'],
+  patterns: ['model', 'simulator', 'histories', 'fuzzing', 'monitoring', 'protocols'],
   reports: ['index', 'model', 'simulator', 'checker', 'histories', 'fuzzing', 'protocols'],
   studies: [
     ...['index', 'model', 'simulator', 'checker', 'histories', 'fuzzing', 'statistics'],

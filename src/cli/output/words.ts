@@ -38,7 +38,7 @@ export function outcomeWords(
     case 'blocked':
       return `blocked: ${reason ?? 'for no reason given'}`;
     case 'stuck':
-      return 'stuck: something waits although it could go on';
+      return `stuck: ${reason ?? 'something waits although it could go on'}`;
     case 'unknown':
       return `unknown: ${reason ?? 'the run does not tell how it would go on'}`;
   }

@@ -22,6 +22,7 @@ export const known = {
     suspects: true,
     work: true,
     clock: true,
+    liveness: true,
     hears: true,
     kind: true,
   },
@@ -70,8 +71,10 @@ export function refuseBadProcess(options: unknown, by: string): void {
       throw new UserMistake(
         `${what}: an operation is ${inWords(operation)}; it must be an event, an object with a type`,
       );
-  if (clock !== undefined && typeof clock !== 'boolean')
-    throw new UserMistake(`${what}: clock is ${inWords(clock)}; it must be true or false`);
+  if (clock !== undefined && typeof clock !== 'boolean' && clock !== 'in-runs')
+    throw new UserMistake(
+      `${what}: clock is ${inWords(clock)}; it must be true or false, or "in-runs"`,
+    );
   if (hears !== undefined && by === 'defineFamily')
     throw new UserMistake(`${what}: only a declared process hears marks, not an instance`);
   if (hears !== undefined) refuseBadHearing(hears, machine, what);

@@ -9,7 +9,7 @@ import type { NodeId, Replace, Write } from './effects.ts';
 import { refuseBadNode, refuseBadProcess } from './process-rules.ts';
 
 /** The records that a machine writes, read off its `emitted` type. */
-type RecordOf<TMachine extends AnyStateMachine> =
+export type RecordOf<TMachine extends AnyStateMachine> =
   EmittedFrom<TMachine> extends infer E
     ? E extends Write<infer R>
       ? R
@@ -88,13 +88,36 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    * when they fire, and so nothing in a check.
    */
   readonly work?: readonly DelayName<TMachine>[];
-  /** When true, every event carries `now`, the node clock's reading in ms, and a timer's `waited`. */
-  readonly clock?: boolean;
+  /**
+   * When true, every event carries `now`, the node clock's reading in ms, and a timer's `waited`. With `in-runs` only the events
+   * of a run carry `now`, so that the process can be checked under every timing; without it, it must allow for any time.
+   */
+  readonly clock?: boolean | 'in-runs';
+  /** For a process that accepts work, such as an orchestrator: lets runs of a system without `settled` find it stuck. */
+  readonly liveness?: Liveness;
   /**
    * The marks of its node that the process hears, each as an event `MARKED`: their names, or `all`. It never hears its
    * own.
    */
   readonly hears?: 'all' | readonly string[];
+}
+
+export interface Liveness {
+  /** The accepted work that is unfinished in this view of the system; undefined if there is none. */
+  // biome-ignore lint/suspicious/noExplicitAny: the type of a view is built from that of processes
+  unfinished(view: any, address: string): Unfinished | undefined;
+  /** The types of the events with which the work advances. The drain period of a run begins after the last one. */
+  readonly progress: readonly string[];
+  /** Whether its node leads now, for a system that declares no `primaries`. */
+  // biome-ignore lint/suspicious/noExplicitAny: as above
+  leads(view: any, address: string): boolean;
+}
+
+export interface Unfinished {
+  /** As a statement: "the workflow order:k is unfinished". */
+  readonly what: string;
+  /** Why it may wait: "payments is down". Without a reason it is stuck. */
+  readonly waitsFor?: string;
 }
 
 /** A declared process. Made by {@link defineProcess}. */

@@ -354,7 +354,7 @@ function handle(draft: Draft, address: Address, event: EventObject): void {
 }
 
 function withClock(draft: Draft, process: Process, event: EventObject): EventObject {
-  if (process.clock !== true) return event;
+  if (!process.clock || (process.clock === 'in-runs' && draft.now === undefined)) return event;
   if (draft.now === undefined)
     throw new UserMistake(
       `machine "${process.machine.id}" reads its node's clock, which exists only in a run and under timed timing; run it, or check it with timed timing`,

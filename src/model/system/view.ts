@@ -1,7 +1,7 @@
 /** What properties, goals and stories see of a state: processes by address, never the internals. */
 import type { AnyStateMachine, ContextFrom, StateValue } from 'xstate';
 import type { Address, NodeId } from '../machine/effects.ts';
-import type { Node, Process } from '../machine/process.ts';
+import type { Node, Process, RecordOf } from '../machine/process.ts';
 import { refuseUnknownState, refuseUnknownTag, taggedStates } from '../machine/state-paths.ts';
 import type { Envelope, Running } from '../node/node.ts';
 import type { ClientHistory } from './client-history.ts';
@@ -34,10 +34,24 @@ export type ProcessView<TMachine extends AnyStateMachine = AnyStateMachine> =
   | DownProcess;
 
 /** The records of a process: those that survive any crash, and the tail that a crash may lose. */
-export interface RecordsView {
-  readonly durable: readonly unknown[];
-  readonly tail: readonly unknown[];
+export interface RecordsView<TRecord = unknown> {
+  readonly durable: readonly TRecord[];
+  readonly tail: readonly TRecord[];
 }
+
+/** The records of the process at this address, as the `emitted` type of its machine declares them. */
+type RecordAt<N extends Nodes, A> = string extends keyof N
+  ? unknown
+  : A extends keyof N
+    ? DeclaredRecord<NonNullable<N[A]>>
+    : A extends `${infer TNode extends keyof N & string}/${infer TProcess}`
+      ? NonNullable<N[TNode]> extends Node<infer TProcesses>
+        ? DeclaredRecord<TProcesses[TProcess]>
+        : unknown
+      : unknown;
+
+type DeclaredRecord<T> =
+  T extends Process<infer M> ? ([RecordOf<M>] extends [never] ? unknown : RecordOf<M>) : unknown;
 
 /** What a system's `nodes` function returns. */
 export type Nodes = Readonly<Record<string, Process | Node>>;
@@ -73,7 +87,7 @@ export interface View<N extends Nodes = Nodes, O = unknown, P = Readonly<Record<
   /** Messages on their way. */
   readonly inFlight: readonly Envelope[];
   /** The log of a process, read from its node's disk, up or down. */
-  records(process: Address): RecordsView;
+  records<A extends Address>(process: A): RecordsView<RecordAt<N, A>>;
   /** What the system's observer has made of the marks so far. */
   readonly observed: O;
   /** What clients have called and been answered; empty unless a property asks for it (linearizable). */

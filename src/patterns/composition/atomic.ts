@@ -29,6 +29,7 @@ import {
   sequence,
   type Task,
   task,
+  type WithId,
   wait,
 } from './plan.ts';
 
@@ -68,8 +69,8 @@ const inputOf = ({ input }: Task, data: unknown): unknown =>
   input === undefined ? data : input(data as never);
 
 /** A call of the task in that phase, whose output is added to those so far. */
-function adding(part: Task, phase?: Phase): Task {
-  const { service, output } = part;
+function adding(part: Task & WithId, phase?: Phase): Task {
+  const { service, output, id } = part;
   const call = task(
     service,
     ({ data }: Undecided) => inputOf(part, data),
@@ -78,17 +79,17 @@ function adding(part: Task, phase?: Phase): Task {
       return { data, outputs: [...outputs, own] };
     },
   );
-  return phase === undefined ? call : { ...call, phase };
+  return { ...call, ...(phase !== undefined && { phase }), ...(id !== undefined && { id }) };
 }
 
 /** Tells the service what has become of the step. */
-function telling(phase: Phase, part: Task): Task {
+function telling(phase: Phase, part: Task & WithId): Task {
   const tell = task(
     part.service,
     ({ data }: Undecided) => inputOf(part, data),
     (_, known) => known,
   );
-  return { ...tell, phase };
+  return { ...tell, phase, ...(part.id !== undefined && { id: `${part.id}-${phase}` }) };
 }
 
 /** One of several equal ones. */
@@ -171,5 +172,7 @@ export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Seq
       ),
     ),
   );
-  return { ...whole, spans };
+  // Its services know it by its key, which must not change when the named tasks move in a new release.
+  const named = (all as readonly WithId[]).find(({ id }) => id !== undefined);
+  return { ...whole, spans, ...(named !== undefined && { id: `${named.id}-atomic` }) };
 }

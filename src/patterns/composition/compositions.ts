@@ -3,7 +3,7 @@
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
-import type { Services } from '../services/services.ts';
+import type { NodesById, Services } from '../services/services.ts';
 import { compile, familiesOf, familyOf } from './compile.ts';
 import { compositionDesk } from './desk.ts';
 import { type Composition, heldIn, isComposition, servicesOf } from './plan.ts';
@@ -32,7 +32,7 @@ export function defineComposition(
  * {@link UserMistake} for a task whose service nobody is, and for an id that two have.
  */
 export function registryWith<TService extends string, TId extends string>(
-  services: Services<TService>,
+  services: Omit<Services<TService>, 'nodes'>,
   compositions: Readonly<Record<TId, unknown>>,
   desk: (id: TId) => Address | readonly Address[],
 ): Omit<Services<TService | TId>, 'nodes'> {
@@ -89,10 +89,14 @@ export function registryWith<TService extends string, TId extends string>(
  *       orders: forEach((list: readonly Order[]) => list, task('order'), { concurrency: 2 }),
  *     })
  */
-export function withCompositions<TService extends string, TId extends string>(
-  services: Services<TService>,
+export function withCompositions<
+  TService extends string,
+  TId extends string,
+  TNodes extends object = NodesById<TService>,
+>(
+  services: Services<TService, TNodes>,
   compositions: Readonly<Record<TId, Composition>>,
-): Services<TService | TId> {
+): Services<TService | TId, TNodes & NodesById<TId>> {
   const registry = registryWith(services, compositions, (id) => `${id}/desk`);
   const nodes = (Object.keys(compositions) as TId[]).map(
     (id) => [id, defineComposition(id, compositions[id], registry as Directory)] as const,

@@ -1,5 +1,5 @@
 /** A flow: one execution of a composition. Its context, its positions and keys, and how it ends. */
-import type { Composition, CompositionError, WithId } from './plan.ts';
+import { type Composition, type CompositionError, partsOf, type WithId } from './plan.ts';
 
 /**
  * Where a part stands in a composition: `2.1` is the first part of the second. `*` stands for the rounds of
@@ -82,7 +82,8 @@ export function callKey(
   parts: ReadonlyMap<Position, WithId>,
 ): string {
   let place = '';
-  let names: readonly string[] = [];
+  const root = parts.get('')?.id;
+  let names: readonly string[] = root === undefined ? [] : [root];
   for (const segment of at.split('.')) {
     names = [...names, segment === '*' ? `#${rounds[place]}` : segment];
     place = place === '' ? segment : `${place}.${segment}`;
@@ -90,6 +91,24 @@ export function callKey(
     if (id !== undefined) names = [...names.filter((name) => name.startsWith('#')), id];
   }
   return `${key}:${names.join('.')}`;
+}
+
+/** Which step of its composition a key belongs to, in whatever workflow, round and item. */
+export const stepNameOf = (key: string): string =>
+  key.slice(key.lastIndexOf(':') + 1).replaceAll(/#\d+/g, '#');
+
+/** The {@link stepNameOf} of every call and wait of a composition. */
+export function stepNames(composition: Composition): ReadonlySet<string> {
+  const ofWhole = (whole: Composition) => namesIn(whole, whole.kind === 'sequence' ? [] : ['1']);
+  const namesIn = (part: Composition, place: readonly string[]): readonly string[] => {
+    const own = part.id === undefined ? place : [...place.filter((name) => name === '#'), part.id];
+    if (part.kind === 'task' || part.kind === 'wait') return [own.join('.')];
+    if (part.kind === 'forEach') return ofWhole(part.body);
+    return partsOf(part).flatMap((inner, index) =>
+      namesIn(inner, [...own, part.kind === 'loop' ? '#' : String(index + 1)]),
+    );
+  };
+  return new Set(ofWhole(composition));
 }
 
 /** What the calls of an atomic step are about: the key of the step in which the call stands. */

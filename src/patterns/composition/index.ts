@@ -23,6 +23,7 @@ export {
   wait,
   withId,
 } from './plan.ts';
-export { flowObserver, type ObservedFlows, soundness } from './properties.ts';
+export { flowObserver, type ObservedFlows } from './properties.ts';
 export type { CancelFlow, Directory, FailedWithAll } from './rules.ts';
+export { soundness } from './soundness.ts';
 export { compositionSystem, type Order, order } from './system.ts';

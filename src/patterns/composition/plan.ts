@@ -117,6 +117,8 @@ export const ownErrors = {
   tooManyRounds: 'too-many-rounds',
   /** What a list of errors is called where one name is needed: by catchers, and in an answer. */
   allFailed: 'all-failed',
+  /** A call under an orchestrator has failed, but may have had its effect. A catcher of it also catches `timeout`. */
+  outcomeUnknown: 'outcome-unknown',
 } as const;
 
 const kinds: ReadonlySet<unknown> = new Set<Composition['kind']>([

@@ -16,6 +16,7 @@ import {
   start,
 } from '../../model/machine/effects.ts';
 import type { Failed, Reply, ServiceMessage } from '../services/messages.ts';
+import type { ServiceEffects } from '../services/options.ts';
 import type { Phase, Phased } from '../services/phases.ts';
 import {
   type Abandoned,
@@ -48,6 +49,8 @@ export interface Directory {
   cancel(id: string, key: string): Send;
   /** Where it is given, a wait is over when a reply with that key comes, and not by a timer of the flow. */
   wait?(key: string, law: Distribution): Send;
+  /** Whether a service executes a repeated request again. */
+  effects?(id: string): ServiceEffects;
 }
 
 /** A part of a composition at its position. */
@@ -208,10 +211,9 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
       },
       catches: ({ context }, { at, thread, number }: Params) => {
         const { errors } = part<Attempt>(at).catchers[number] ?? {};
-        return (
-          errors === undefined ||
-          errors.includes(errorName(context.data[thread] as CompositionError))
-        );
+        const name = errorName(context.data[thread] as CompositionError);
+        if (errors === undefined || errors.includes(name)) return true;
+        return name === 'timeout' && errors.includes(ownErrors.outcomeUnknown);
       },
       hasNoItems: ({ context }, { at }: Params) => context.items[at]?.items.length === 0,
       isFailedItem: ({ context, event }, params: Params) =>

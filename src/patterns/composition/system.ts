@@ -21,8 +21,8 @@ import {
   sequence,
   task,
 } from './plan.ts';
-import { soundness } from './properties.ts';
 import { scenarios } from './scenarios.ts';
+import { soundness } from './soundness.ts';
 
 /** An order has a number of items. */
 export interface Order {

@@ -1,37 +1,39 @@
 /** The central orchestrator: one node that runs any number of workflows, and finishes them after a crash. */
 
 import { constant, type Distribution, validDistribution } from '../../model/data/distribution.ts';
-import { suggestion, UserMistake } from '../../model/data/errors.ts';
-import { type FieldsOf, givenList, validateOptions } from '../../model/data/fields.ts';
-import { type Address, type NodeId, send } from '../../model/machine/effects.ts';
-import {
-  defineFamily,
-  defineNode,
-  defineProcess,
-  type Family,
-  type Node,
-} from '../../model/machine/process.ts';
-import { compile, familiesOf, familyOf } from '../composition/compile.ts';
+import { UserMistake } from '../../model/data/errors.ts';
+import { type FieldsOf, validateOptions } from '../../model/data/fields.ts';
+import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
+import type { View } from '../../model/system/view.ts';
 import { registryWith } from '../composition/compositions.ts';
-import type { Composition } from '../composition/plan.ts';
 import type { Directory } from '../composition/rules.ts';
-import type { Services } from '../services/services.ts';
+import type { NodesById, Services } from '../services/services.ts';
+import { catalogOf, type Releases } from './catalog.ts';
 import { type LogRecord, readLog } from './compaction.ts';
-import { type Ask, type Deploy, type GiveUp, orchestratorDesk, type Workflows } from './desk.ts';
-import type { OperatorAct } from './operators.ts';
+import { engineMachine } from './engine.ts';
+import { localDisk } from './event-log.ts';
+import type { Step } from './log.ts';
+import { type Deploy, type OperatorAct, validateDeploys } from './operators.ts';
+import { type Policies, policyStepFamily, stepPolicies } from './policies.ts';
+import { policyStepMachine } from './policy-step.ts';
+import { unfinishedAtCentral } from './progress.ts';
 import { stepMachine } from './step.ts';
+import type { EngineSetup } from './steps.ts';
+
+export type { Releases } from './catalog.ts';
 
 export interface OrchestratorOptions {
   /** The id of its node. Default `orchestrator`. */
   readonly id?: string;
-  /** A call that has no answer for so long is made again, under the same key. Default `constant(200)`. */
+  /** A request without a response for so long is repeated, under the same key. Default `constant(200)`. */
   readonly again?: Distribution;
   /**
    * Whose silence a repeated call of a service takes for a crash: under synchronous timing it is repeated only when one of
    * these nodes is down. Default: it may be repeated at any time.
    */
   readonly suspects?: (service: string) => readonly NodeId[];
-  /** After a crash, how long each answer of the log takes until its flow has heard it. Default `constant(1)`. */
+  /** After a crash, how long the replay of each logged event takes. Default `constant(1)`. */
   readonly replay?: Distribution;
   /**
    * How long the outcome of a workflow is kept. Until then a call with its key is answered again; later, such a call begins
@@ -43,6 +45,11 @@ export interface OrchestratorOptions {
    * needed. Default 1000.
    */
   readonly compactAfter?: number;
+  /**
+   * Resilience policies around the calls of workflows, the outermost first: `{ payments: [retry(), circuitBreaker()] }` by
+   * the id of a service or of a task, or one list for all services. Default: none.
+   */
+  readonly policies?: Policies;
   /** What the environment deploys, and what operators do, where no run says it. Default: nothing. */
   readonly deploys?: readonly (Deploy | OperatorAct)[];
 }
@@ -55,52 +62,16 @@ const knownOptions: FieldsOf<OrchestratorOptions> = {
   remembers: true,
   compactAfter: true,
   deploys: true,
+  policies: true,
 };
 
-/** A workflow, or its releases, the first of which is in use until another is deployed. */
-export type Releases = Workflow | readonly Workflow[];
-
-/**
- * A composition, or a machine with the contract of a compiled one: its input is a `FlowInput`, its output an `Outcome`, and it
- * calls services and waits through the directory, under keys that begin with its own key and a colon.
- */
-export type Workflow = Composition | ((directory: Directory) => Family);
-
-/** All that flows ask for goes to the desk of their node, the end of a wait too. */
-const toTheDesk = (desk: Address): Directory => ({
-  call: (service, key, input) => {
-    const ask = { type: 'ASK', key, service } as const;
-    return send<Ask>(desk, input === undefined ? ask : { ...ask, input });
-  },
-  wait: (key, law) => send<Ask>(desk, { type: 'ASK', key, law }),
-  cancel: (_, key) => send<GiveUp>(desk, { type: 'GIVE_UP', key }),
-});
-
-const operationFields: { readonly [O in Deploy | OperatorAct as O['type']]: FieldsOf<O> } = {
-  DEPLOY: { type: true, release: true },
-  CANCEL_WORKFLOW: { type: true, workflow: true, key: true },
-  RETRY_STEP: { type: true, step: true },
-  SKIP_STEP: { type: true, step: true, output: true },
-  LIST_WORKFLOWS: { type: true },
-};
-
-function validateDeploys(owner: string, deploys: OrchestratorOptions['deploys']): void {
-  for (const [index, operation] of givenList(deploys, `${owner}: deploys`).entries()) {
-    const { type } = operation;
-    if (!Object.hasOwn(operationFields, type))
-      throw new UserMistake(
-        `${owner}: deploys[${index}] has the unknown type ${JSON.stringify(type)}${suggestion(type, Object.keys(operationFields))}`,
-      );
-    validateOptions<object>(owner, operation, operationFields[type], `deploys[${index}].`);
-  }
-}
-
-/** What runs workflows on any node: families, and the names under which the desk starts them. */
+/** The parts of a workflow engine at this address, on each of these nodes. */
 export function workflowEngine(
   workflows: Readonly<Record<string, Releases>>,
   directory: Directory,
   options: OrchestratorOptions,
-  deskAddress: Address,
+  address: Address,
+  nodes: readonly NodeId[],
 ) {
   const { id = 'orchestrator', again = constant(200), replay = constant(1), suspects } = options;
   validateDeploys(`orchestrator ${id}`, options.deploys);
@@ -108,32 +79,41 @@ export function workflowEngine(
   validDistribution(replay, `orchestrator ${id}: replay`);
   if (options.remembers !== undefined)
     validDistribution(options.remembers, `orchestrator ${id}: remembers`);
-  const compiled = Object.entries(workflows).flatMap(([workflow, releases]) =>
-    ([releases].flat() as Workflow[]).map((release, index) => {
-      const family = index === 0 ? workflow : `${workflow}@${index + 1}`;
-      if (typeof release === 'function')
-        return { workflow, family, flow: release(toTheDesk(deskAddress)), items: {} };
-      const parts = compile(release, workflow, toTheDesk(deskAddress), `${family}-each`);
-      return { workflow, family, flow: familyOf(parts), items: familiesOf(parts) };
-    }),
-  );
-  const known: Workflows = {
-    familyOf: (workflow, release) => {
-      const own = compiled.filter((one) => one.workflow === workflow);
-      return (own[release - 1] ?? own.at(-1))?.family ?? workflow;
+  const catalog = catalogOf(workflows, address);
+  const policies = stepPolicies(options.policies, catalog, directory);
+  const setup: EngineSetup = {
+    catalog,
+    policies,
+    isOwnStep: (from) => nodes.some((node) => from.startsWith(`${node}/step/`)),
+    executesDuplicates: (service) => directory.effects?.(service) === 'every',
+    isForgetful: options.remembers !== undefined,
+  };
+  const suspicion = suspects && {
+    suspects: {
+      again: ({ context }: { readonly context: Step }) => suspects(context.service ?? ''),
     },
-    workflowOf: (family) => compiled.find((one) => one.family === family)?.workflow ?? family,
   };
   const step = defineFamily({
     machine: stepMachine(directory),
     delays: { again, time: ({ context }) => context.law ?? constant(0) },
-    ...(suspects && {
-      suspects: { again: ({ context: { service = '' } }) => suspects(service) },
-    }),
+    ...suspicion,
   });
-  const flows = compiled.map((one) => [one.family, one.flow] as const);
-  const items = compiled.flatMap((one) => Object.entries(one.items));
-  return { known, replay, families: { step, ...Object.fromEntries([...flows, ...items]) } };
+  const policySteps = policies.isInUse && {
+    [policyStepFamily]: defineFamily({
+      machine: policyStepMachine(directory, policies),
+      delays: { again },
+      ...suspicion,
+    }),
+    ...policies.families,
+  };
+  refuseTaken(workflows, [...Object.keys(policySteps), ...Object.keys(policies.processes)]);
+  return {
+    setup,
+    replay,
+    clock: catalog.hasTimers && ('in-runs' as const),
+    processes: policies.processes,
+    families: { step, ...policySteps, ...catalog.families },
+  };
 }
 
 /** The node of a central orchestrator with these workflows. Their calls go where the directory says. */
@@ -143,8 +123,8 @@ export function defineOrchestrator(
   options: OrchestratorOptions = {},
 ): Node {
   validateOptions('defineOrchestrator', options, knownOptions);
-  const { known, replay, families } = workflowEngine(workflows, directory, options, 'desk');
   const { id = 'orchestrator', deploys, remembers, compactAfter = 1000 } = options;
+  const engine = workflowEngine(workflows, directory, options, 'desk', [id]);
   if (!(Number.isSafeInteger(compactAfter) && compactAfter >= 1))
     throw new UserMistake(
       `orchestrator ${id}: compactAfter is ${compactAfter}; it must be a whole number, 1 or more`,
@@ -154,13 +134,19 @@ export function defineOrchestrator(
     return { ...log.known, log };
   };
   const desk = defineProcess({
-    machine: orchestratorDesk(known, undefined, remembers !== undefined),
+    machine: engineMachine(engine.setup, localDisk),
     input: recover([]),
     recover,
-    delays: { replay, ...(remembers && { memory: remembers }) },
+    delays: { replay: engine.replay, ...(remembers && { memory: remembers }) },
+    clock: engine.clock,
+    liveness: {
+      unfinished: unfinishedAtCentral,
+      progress: ['FINISHED', 'LOGGED'],
+      leads: (view: View, address) => view.isUp(nodeOfAddress(address)),
+    },
     ...(deploys && { operations: deploys }),
   });
-  return defineNode({ processes: { desk }, families });
+  return defineNode({ processes: { desk, ...engine.processes }, families: engine.families });
 }
 
 /**
@@ -172,18 +158,22 @@ export function defineOrchestrator(
  *
  * Throws a {@link UserMistake} for a task whose service nobody is, and for an option that is not legal.
  */
-export function withOrchestrator<TService extends string, TId extends string>(
-  services: Services<TService>,
+export function withOrchestrator<
+  TService extends string,
+  TId extends string,
+  TNodes extends object = NodesById<TService>,
+  const TNode extends string = 'orchestrator',
+>(
+  services: Services<TService, TNodes>,
   workflows: Readonly<Record<TId, Releases>>,
-  options: OrchestratorOptions = {},
-): Services<TService | TId> {
+  options: OrchestratorOptions & { readonly id?: TNode } = {},
+): Services<TService | TId, TNodes & NodesById<TNode>> {
   validateOptions('withOrchestrator', options, knownOptions);
   const { id = 'orchestrator' } = options;
   if ((services.ids as readonly string[]).includes(id))
     throw new UserMistake(
       `a service has the id ${JSON.stringify(id)}, as the orchestrator has; give one of them another`,
     );
-  refuseTaken(workflows);
   const registry = registryWith(services, workflows, () => `${id}/desk`);
   const node = defineOrchestrator(workflows, registry as Directory, options);
   return { ...registry, nodes: { ...services.nodes, [id]: node } as never };

@@ -1,13 +1,19 @@
 /** What several orchestrators promise together, whichever of them dies, is cut off or is only slow. */
 import { alwaysPossible, invariant } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
-import type { LiveProcess, Nodes, ProcessView, View } from '../../model/system/view.ts';
+import type { Nodes, ProcessView, View } from '../../model/system/view.ts';
 import type { Observed as ObservedCalls } from '../services/properties.ts';
 import { hasRow } from '../services/table.ts';
 import type { AgreedLog, Coordination } from './agreement/coordination.ts';
-import type { Known } from './agreement/transactions.ts';
 import { coordinationsOfOrchestrators } from './distributed.ts';
-import type { JournalContext } from './journal.ts';
+import {
+  connectedGroup,
+  hasEpochLeft,
+  leadingJournal,
+  liveAt,
+  missingQuorum,
+  unfinishedAtGroup,
+} from './distributed-progress.ts';
 import { observer as orderObserver, purposeOf } from './properties.ts';
 
 export interface Observed extends ObservedCalls {
@@ -44,35 +50,11 @@ export const observer: Observer<Observed> = {
   },
 };
 
-type Live<TContext> = Omit<LiveProcess, 'context'> & { readonly context: TContext };
-
-const liveAt = <TContext>({ all }: OrchestratorsView, end: string): readonly Live<TContext>[] =>
-  (all as readonly ProcessView[]).filter(
-    (one): one is LiveProcess =>
-      one.up && one.address.startsWith('orchestrator') && one.address.endsWith(`/${end}`),
-  ) as readonly Live<TContext>[];
-
-const journals = (view: OrchestratorsView) => liveAt<JournalContext>(view, 'journal');
-
-/** The node whose turn it is, as far as any journal knows. */
-function acting(view: OrchestratorsView) {
-  const all = journals(view);
-  const newest = Math.max(0, ...all.map(({ context }) => context.epoch));
-  return all.find(({ context }) => context.isActing && context.own === newest);
-}
-
-/** How far the servers of the protocols have come: in terms, ballots, or epochs and attempts. */
-interface Turns {
-  readonly term?: number;
-  readonly maxBal?: number;
-  readonly known?: Known;
-}
-
 const coordinationOf = ({ parameters }: OrchestratorsView) =>
   (parameters as { readonly coordination: keyof typeof coordinationsOfOrchestrators }).coordination;
 
 /** Whether all agree on the last event that the two of them have: the ones before were compared before. */
-function haveOneLog(view: OrchestratorsView): boolean {
+export function haveOneLog(view: OrchestratorsView): boolean {
   const { logOf }: Coordination = coordinationsOfOrchestrators[coordinationOf(view)];
   const logs = liveAt<unknown>(view, 'server').map(({ context }) => logOf(context));
   const longest = logs.reduce((one, other) => (other.length > one.length ? other : one), nothing);
@@ -83,15 +65,6 @@ function haveOneLog(view: OrchestratorsView): boolean {
 }
 
 const nothing: AgreedLog = { length: 0, at: () => undefined };
-
-/** Not asked where a check's own bound lets nobody lead any more. */
-export function hasEpochLeft(view: OrchestratorsView): boolean {
-  const last = (view.parameters as { readonly epochs: number }).epochs;
-  return liveAt<Turns>(view, 'server').every(
-    ({ context: { term, maxBal, known } }) =>
-      Math.max(term ?? maxBal ?? 0, known?.epoch ?? 0, known?.latest?.attempt ?? 0) < last,
-  );
-}
 
 /** Of orders whose carriers are asked. */
 export const stepsInOrder = invariant<OrchestratorsView>(
@@ -118,7 +91,7 @@ export const properties = [
   }),
   alwaysPossible<OrchestratorsView>(
     'every order that began ends',
-    (view) => acting(view)?.context.known.flows.size === 0,
+    (view) => leadingJournal(view)?.context.known.flows.size === 0,
     {
       description: 'While nothing fails, an orchestrator can end every order, whoever began it.',
       from: hasEpochLeft,
@@ -132,43 +105,26 @@ export function settled({ observed }: OrchestratorsView): boolean {
   return observed.open.size === 0;
 }
 
-/**
- * Why an order can have no answer. If there is no reason, and it has none, the orchestrators are stuck: a majority of
- * them is up, hears each other and everybody, and is not disturbed by others.
- */
+/** Why an order can have no response. Undefined if the orchestrators are stuck. */
 export function blocked(view: OrchestratorsView): string | undefined {
-  const nodes = [...new Set((view.all as readonly ProcessView[]).map(({ node }) => node))];
-  const orchestrators = nodes.filter((node) => node.startsWith('orchestrator'));
-  const hears = (a: string, b: string) => a === b || view.isConnected(a, b);
-  const meets = (a: string, b: string) => hears(a, b) && hears(b, a);
-  const up = orchestrators.filter((node) => view.isUp(node));
   const coordination = coordinationOf(view);
-  const needed = { '2pc': orchestrators.length, '3pc': 1 }[coordination as string];
-  const together = up
-    .map((one) => up.filter((other) => hears(one, other) || hears(other, one)))
-    .find(
-      (group) =>
-        (needed === undefined ? group.length * 2 > orchestrators.length : group.length >= needed) &&
-        group.every((one) => group.every((other) => meets(one, other))),
-    );
-  if (together === undefined)
-    return coordination === '2pc'
-      ? 'an orchestrator is down or cut off, and two-phase commit needs all of them'
-      : 'no majority of the orchestrators is up and hears each other';
-  const away = nodes.find(
-    (node) =>
-      !orchestrators.includes(node) &&
-      !(view.isUp(node) && together.every((one) => meets(one, node))),
+  const group = connectedGroup(view, coordination);
+  if (group === undefined) return missingQuorum(view, coordination);
+  const meets = (a: string, b: string) => view.isConnected(a, b) && view.isConnected(b, a);
+  const away = (view.all as readonly ProcessView[]).find(
+    ({ node }) =>
+      !node.startsWith('orchestrator') &&
+      !(view.isUp(node) && group.every((one) => meets(one, node))),
   );
-  if (away !== undefined) return `${away} is down or cut off`;
-  const leader = acting(view);
-  if (leader === undefined || leader.context.known.flows.size > 0) return undefined;
+  if (away !== undefined) return `${away.node} is down or cut off`;
+  const open = unfinishedAtGroup(view, coordination);
+  if (open !== undefined || leadingJournal(view) === undefined) return open?.waitsFor;
   const count = view.observed.open.size;
   return `${count} order${count === 1 ? '' : 's'} lost on the way, and nobody asks again`;
 }
 
 /** The node whose orchestrator acts, for partitions that cut it off. */
 export function primaries(view: OrchestratorsView): readonly string[] {
-  const leader = acting(view);
+  const leader = leadingJournal(view);
   return leader === undefined ? [] : [leader.node];
 }

@@ -4,19 +4,28 @@ import { UserMistake } from '../../model/data/errors.ts';
 import { validateOptions } from '../../model/data/fields.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { send } from '../../model/machine/effects.ts';
-import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
+import {
+  defineFamily,
+  defineNode,
+  defineProcess,
+  type Node,
+  type Replicas,
+} from '../../model/machine/process.ts';
 import { registryWith } from '../composition/compositions.ts';
 import type { Directory } from '../composition/rules.ts';
-import type { Services } from '../services/services.ts';
+import type { NodesById, Services } from '../services/services.ts';
 import { threePhaseCoordination, twoPhaseCoordination } from './agreement/commit-journal.ts';
 import type { Coordination, Timing } from './agreement/coordination.ts';
 import { paxosCoordination } from './agreement/paxos-journal.ts';
 import { raftCoordination } from './agreement/raft-journal.ts';
-import { type OrchestratorOptions, type Releases, refuseTaken, workflowEngine } from './central.ts';
-import { type Deploy, type FlowLog, orchestratorDesk } from './desk.ts';
+import type { Releases } from './catalog.ts';
+import { type OrchestratorOptions, refuseTaken, workflowEngine } from './central.ts';
+import { leadingJournal, unfinishedAtGroup } from './distributed-progress.ts';
+import { engineMachine } from './engine.ts';
+import type { EventLog } from './event-log.ts';
 import { fenced } from './fence.ts';
 import { type Acted, type Append, actingDesk, journalMachine } from './journal.ts';
-import type { OperatorAct } from './operators.ts';
+import type { Deploy, OperatorAct } from './operators.ts';
 
 /** How orchestrators can agree. */
 export const coordinationsOfOrchestrators = {
@@ -27,7 +36,7 @@ export const coordinationsOfOrchestrators = {
 } as const satisfies Readonly<Record<string, Coordination>>;
 
 export interface OrchestratorsOptions
-  extends Pick<OrchestratorOptions, 'again' | 'replay'>,
+  extends Pick<OrchestratorOptions, 'again' | 'replay' | 'policies'>,
     Partial<Timing> {
   /**
    * How they agree. Default `raft`. With `2pc` all must take part in every event; with `3pc` the others go on without
@@ -40,6 +49,9 @@ export interface OrchestratorsOptions
   readonly deploys?: readonly (Deploy | OperatorAct)[];
 }
 
+/** There are two at least. */
+type Orchestrators = NodesById<'orchestrator1' | 'orchestrator2'> & Replicas<'orchestrator', Node>;
+
 const usualTiming: Timing = {
   electionMinMs: 150,
   electionMaxMs: 300,
@@ -50,10 +62,10 @@ const usualTiming: Timing = {
 };
 
 /** Records go to the journal, and are agreed on. */
-const agreedLog: FlowLog = {
+const agreedLog: EventLog = {
   force: (event) => send<Append>('journal', { type: 'APPEND', event }),
   note: (event) => send<Append>('journal', { type: 'APPEND', event }),
-  acted: send<Acted>('journal', { type: 'ACTED' }),
+  acknowledge: send<Acted>('journal', { type: 'ACTED' }),
 };
 
 /**
@@ -66,17 +78,22 @@ const agreedLog: FlowLog = {
  *
  * Throws a {@link UserMistake} for a task whose service nobody is, and for an option that is not legal.
  */
-export function withOrchestrators<TService extends string, TId extends string>(
-  services: Services<TService>,
+export function withOrchestrators<
+  TService extends string,
+  TId extends string,
+  TNodes extends object = NodesById<TService>,
+>(
+  services: Services<TService, TNodes>,
   workflows: Readonly<Record<TId, Releases>>,
   options: OrchestratorsOptions = {},
-): Services<TService | TId> {
+): Services<TService | TId, TNodes & Orchestrators> {
   validateOptions('withOrchestrators', options, {
     coordination: true,
     orchestrators: true,
     deploys: true,
     again: true,
     replay: true,
+    policies: true,
     electionMinMs: true,
     electionMaxMs: true,
     heartbeatMs: true,
@@ -105,19 +122,18 @@ export function withOrchestrators<TService extends string, TId extends string>(
   for (const id of ids)
     if ((services.ids as readonly string[]).includes(id))
       throw new UserMistake(`a service has the id ${id}, as an orchestrator has; give it another`);
-  // Whoever acts hears the call; the others have no desk.
+  // The leader handles a request; the others keep it until it is in the log.
   const registry = registryWith(behind, workflows, () => ids.map((id) => `${id}/${actingDesk}`));
   const agreement: Coordination = coordinationsOfOrchestrators[coordination];
   const { propose, server } = agreement;
-  const { known, replay, families } = workflowEngine(
-    workflows,
-    registry as Directory,
-    options,
-    actingDesk,
-  );
+  // A child workflow runs where its parent does: the request of a deposed leader must not start it elsewhere.
+  const local = registryWith(behind, workflows, () => actingDesk) as Directory;
+  const engine = workflowEngine(workflows, local, options, actingDesk, ids);
+  const { clock } = engine;
   const desk = defineFamily({
-    machine: orchestratorDesk(known, agreedLog),
-    delays: { replay },
+    machine: engineMachine(engine.setup, agreedLog),
+    delays: { replay: engine.replay },
+    clock,
   });
   const timing = { ...usualTiming, ...options };
   const agreeing = agreement.families?.(timing) ?? {};
@@ -128,11 +144,18 @@ export function withOrchestrators<TService extends string, TId extends string>(
         journal: defineProcess({
           machine: journalMachine(propose),
           input: { self },
+          clock,
+          liveness: {
+            unfinished: (view) => unfinishedAtGroup(view, coordination),
+            progress: ['APPEND'],
+            leads: (view) => leadingJournal(view)?.node === self,
+          },
           ...(options.deploys && { operations: self === ids[0] ? options.deploys : [] }),
         }),
         server: server(self, ids, timing),
+        ...engine.processes,
       },
-      families: { desk, ...families, ...agreeing },
+      families: { desk, ...engine.families, ...agreeing },
     });
   const nodes = Object.fromEntries(ids.map((id) => [id, nodeOf(id)]));
   return { ...registry, nodes: { ...behind.nodes, ...nodes } as never };

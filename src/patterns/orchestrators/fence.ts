@@ -1,13 +1,14 @@
 /**
- * The fence of a service: orchestrators take turns, and an old one that is only slow may still ask for something. The
- * fence keeps the highest epoch that it has heard on disk, and drops what is asked in an earlier one. It hands the
- * rest to the desk of the service, and the answer to whoever asked last.
+ * Fencing tokens. A deposed leader that is only slow may still send requests. The fence in front of each service keeps the
+ * highest epoch on disk, and drops requests of earlier ones. Callers that are no orchestrators have no epoch, and pass.
  */
 import { assign, emit, enqueueActions, setup } from 'xstate';
+import { UserMistake } from '../../model/data/errors.ts';
 import { type Effect, mark, type Received, send, write } from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
+import { attemptKey } from '../services/failure-log.ts';
 import type { Call, Cancel, Probe, ServiceMessage } from '../services/messages.ts';
-import type { Services } from '../services/services.ts';
+import type { NodesById, Services } from '../services/services.ts';
 import { emptyTable, rowOf, type Table, withoutRow, withRow } from '../services/table.ts';
 
 type Asked = Received<(Call | Cancel | Probe) & { readonly epoch?: number }>;
@@ -17,11 +18,9 @@ interface FenceRecord {
 }
 
 export interface FenceContext extends FenceRecord {
-  /** Who has asked last under each key that has no answer yet. */
-  readonly askers: Table<string>;
+  /** Who waits for the response to each attempt. Of the orchestrators, only the last one does. */
+  readonly askers: Table<readonly Pick<Asked, 'from' | 'epoch'>[]>;
 }
-
-const epochOf = (event: unknown): number => (event as Asked).epoch ?? 0;
 
 export function fenceMachine(service: string) {
   return setup({
@@ -32,32 +31,40 @@ export function fenceMachine(service: string) {
       emitted: {} as Effect<ServiceMessage, FenceRecord>,
     },
     guards: {
-      isOutdated: ({ context, event }) => epochOf(event) < context.epoch,
+      isOutdated: ({ context, event }) => ((event as Asked).epoch ?? context.epoch) < context.epoch,
     },
     actions: {
       noteOutdated: emit(({ event }) => mark('outdated', { service, key: (event as Asked).key })),
       /** On disk before anything is done in the new epoch, so that a crash does not let the old one in again. */
       noteEpoch: enqueueActions(({ context, event, enqueue }) => {
-        const epoch = epochOf(event);
+        const { epoch = context.epoch } = event as Asked;
         if (epoch === context.epoch) return;
         enqueue.emit(write<FenceRecord>({ epoch }, 'forced'));
         enqueue.assign({ epoch });
       }),
-      noteAsker: assign(({ context, event }) => {
-        const { key, from } = event as Asked;
-        return { askers: withRow(context.askers, key, from) };
+      noteAsker: assign(({ context: { askers }, event }) => {
+        const { key, from, epoch } = event as Asked;
+        const attempt = attemptKey(key, event);
+        const others = (rowOf(askers, attempt) ?? []).filter(
+          (one) => one.from !== from && (epoch === undefined || one.epoch === undefined),
+        );
+        const asker = epoch === undefined ? { from } : { from, epoch };
+        return { askers: withRow(askers, attempt, [...others, asker]) };
       }),
       handOn: enqueueActions(({ event, enqueue }) => {
-        const { from: _, epoch, ...asked } = event as Asked;
-        if (asked.type === 'call') enqueue.emit(mark('admitted', { service, epoch }));
-        enqueue.emit(send('desk', asked));
+        const { from: _, epoch, ...request } = event as Asked;
+        if (request.type !== 'call' || epoch === undefined)
+          return enqueue.emit(send('desk', request));
+        enqueue.emit(mark('admitted', { service, epoch }));
+        enqueue.emit(send<Call>('desk', { ...request, final: true }));
       }),
-      answer: enqueueActions(({ context, event, enqueue }) => {
-        const { from: _, ...answer } = event;
-        const asker = rowOf(context.askers, answer.key);
-        if (asker === undefined) return;
-        enqueue.emit(send(asker, answer));
-        enqueue.assign({ askers: withoutRow(context.askers, answer.key) });
+      answer: enqueueActions(({ context: { askers }, event, enqueue }) => {
+        const { from: _, ...response } = event;
+        const attempt = attemptKey(response.key, response);
+        const waiting = rowOf(askers, attempt);
+        if (waiting === undefined) return;
+        for (const { from } of waiting) enqueue.emit(send(from, response));
+        enqueue.assign({ askers: withoutRow(askers, attempt) });
       }),
     },
   }).createMachine({
@@ -88,14 +95,21 @@ function fencedNode(service: string, node: Node): Node {
   return defineNode({ processes: { ...node.processes, fence }, families: node.families });
 }
 
-/** The same services, each behind a fence. */
-export function fenced<TId extends string>(services: Services<TId>): Services<TId> {
-  const nodes = Object.fromEntries(
-    services.ids.map((id) => [id, fencedNode(id, services.nodes[id])]),
-  ) as Readonly<Record<TId, Node>>;
+/** The same services, each behind a fence. Throws a {@link UserMistake} for a registry whose calls a fence would bypass. */
+export function fenced<TId extends string>(services: Services<TId, object>): Services<TId, object> {
+  const nodes = services.nodes as Partial<NodesById<string>>;
+  const fences = services.ids.map((id) => {
+    const node = nodes[id];
+    const { to } = services.call(id, '');
+    if (node === undefined || to !== `${id}/desk`)
+      throw new UserMistake(
+        `calls of ${id} go to ${to}, but several orchestrators need a node ${id} with a process desk, which they put behind a fence; for policies, use their option: { policies: { ${id}: [retry()] } }`,
+      );
+    return [id, fencedNode(id, node)] as const;
+  });
   return {
     ...services,
-    nodes,
+    nodes: { ...nodes, ...Object.fromEntries(fences) },
     call: (id, key, input) => ({ ...services.call(id, key, input), to: `${id}/fence` }),
     cancel: (id, key) => ({ ...services.cancel(id, key), to: `${id}/fence` }),
   };

@@ -5,13 +5,14 @@ export {
   type Releases,
   withOrchestrator,
 } from './central.ts';
-export type { Deploy, OrchestratorContext } from './desk.ts';
 export { type OrchestratorsOptions, withOrchestrators } from './distributed.ts';
 export { distributedOrchestrator, distributedOrchestratorSmall } from './distributed-system.ts';
+export type { OrchestratorContext } from './event-log.ts';
 export type { Command, JournalContext } from './journal.ts';
 export type { FlowAt, FlowRecord, Heard, Recovered, Started, Step } from './log.ts';
 export type {
   CancelWorkflow,
+  Deploy,
   ListWorkflows,
   OperatorAct,
   RetryStep,

@@ -15,9 +15,12 @@ import {
   start,
   stop,
 } from '../../model/machine/effects.ts';
-import type { Deploy, Logged, Retire } from './desk.ts';
+import { emptyTable } from '../services/table.ts';
+import type { Defer, Retire } from './engine.ts';
+import type { Deferred, EngineInput, Logged } from './event-log.ts';
 import { type FlowRecord, nothingKnown, type Recovered, withRecord } from './log.ts';
-import type { OperatorAct } from './operators.ts';
+import type { Deploy, OperatorAct } from './operators.ts';
+import { type Pending, pendingRequests, withoutLogged, withRequest } from './standby.ts';
 
 /** What the log holds: that a node takes the next turn, or an event of a workflow. */
 export type Command =
@@ -54,7 +57,7 @@ export interface JournalInput {
   readonly self: NodeId;
 }
 
-export interface JournalContext extends JournalInput {
+export interface JournalContext extends JournalInput, Pending {
   /** The epoch of the newest claim that is agreed on. */
   readonly epoch: number;
   /** All that was agreed on. */
@@ -64,8 +67,9 @@ export interface JournalContext extends JournalInput {
   readonly isActing: boolean;
 }
 
-/** Where the desk is while this node acts. Who calls the desk of another node is not heard. */
+/** The address of the engine. It is on standby while this node does not lead. */
 export const actingDesk = 'desk/acting';
+const [engineFamily, engineKey] = actingDesk.split('/') as [string, string];
 
 const commandOf = (event: unknown): Command | null => (event as Agreed).command;
 
@@ -86,7 +90,7 @@ export function journalMachine(propose: Propose) {
     types: {
       context: {} as JournalContext,
       input: {} as JournalInput,
-      events: {} as Received<Leads | Agreed | Append | Acted> | Deploy | OperatorAct,
+      events: {} as Received<Leads | Agreed | Append | Acted | Defer> | Deploy | OperatorAct,
       emitted: {} as Effect<Message>,
     },
     guards: {
@@ -121,22 +125,30 @@ export function journalMachine(propose: Propose) {
       deploy: emit(({ context, event }) =>
         append('', context.own, { record: 'deployed', release: (event as Deploy).release }),
       ),
-      passToDesk: emit(({ event }) => send(actingDesk, event as OperatorAct)),
+      passToDesk: emit(({ event }) => {
+        const { now: _, ...command } = event as Deferred;
+        return send(actingDesk, command);
+      }),
       noteActed: emit(mark('returned')),
       /** It starts with all that was agreed on before its claim, which is the same for every node. */
-      beginTurn: enqueueActions(({ context, enqueue }) => {
+      beginTurn: enqueueActions(({ context, event, enqueue }) => {
         const { known, own: epoch } = context;
-        const [family, key] = actingDesk.split('/') as [string, string];
+        const deferred = pendingRequests(context, (event as Deferred).now);
+        const input: EngineInput = { ...known, epoch, deferred };
         enqueue.emit(mark('took-over', { epoch }));
-        // The one of an earlier turn has retired.
-        enqueue.emit(stop(family, key));
-        enqueue.emit(start(family, key, { ...known, epoch }));
+        enqueue.emit(stop(engineFamily, engineKey));
+        enqueue.emit(start(engineFamily, engineKey, input));
         enqueue.assign({ isActing: true });
       }),
+      standBy: emit(start(engineFamily, engineKey, { ...nothingKnown, isStandby: true })),
+      keepRequest: assign(({ context, event }) =>
+        withRequest(context, context.known, (event as Defer).request),
+      ),
       noteEpoch: assign(({ event }) => ({ epoch: commandOf(event)?.epoch ?? 0 })),
       note: enqueueActions(({ context, event, enqueue }) => {
         const { event: record } = commandOf(event) as Extract<Command, { flow: string }>;
-        enqueue.assign({ known: withRecord(context.known, record) });
+        const known = withRecord(context.known, record);
+        enqueue.assign({ known, ...withoutLogged(context, record) });
         if (!context.isActing) return;
         if (record.record === 'deployed') enqueue.emit(mark('returned'));
         else enqueue.emit(send<Logged>(actingDesk, { type: 'LOGGED', record }));
@@ -151,7 +163,10 @@ export function journalMachine(propose: Propose) {
       known: nothingKnown,
       own: 0,
       isActing: false,
+      requests: emptyTable,
+      cancellations: emptyTable,
     }),
+    entry: 'standBy',
     on: {
       LEADS: { guard: 'isNewTurn', actions: ['retire', 'claim'] },
       APPEND: { guard: 'isActing', actions: 'append' },
@@ -160,6 +175,7 @@ export function journalMachine(propose: Propose) {
       RETRY_STEP: acted,
       SKIP_STEP: acted,
       CANCEL_WORKFLOW: acted,
+      DEFER: { actions: 'keepRequest' },
       ACTED: { actions: 'noteActed' },
       AGREED: [
         { guard: 'isEmpty' },

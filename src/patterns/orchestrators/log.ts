@@ -1,58 +1,82 @@
 /**
- * What the central orchestrator writes to its log, and what it makes of it after a crash. A flow is a function of
- * what it hears, so the log holds the start of each flow and every answer, in the order in which the flow heard
- * them. What a flow asks for follows from that, and is not written.
+ * The records of an orchestrator's log, and the state that they describe. A workflow is a function of the events that it
+ * receives, so the log holds its start and every response, in the order of delivery. Its requests follow from those.
  */
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { Message } from '../../model/machine/effects.ts';
 import type { Outcome } from '../composition/flow.ts';
 import { emptyTable, hasRow, rowOf, type Table, withoutRow, withRow } from '../services/table.ts';
-import { byOperator } from './operators.ts';
 
-/** A workflow that was called for: which, under which key, by whom, and with what. */
+/** Who has cancelled a workflow, if it was not its caller. */
+export const byOperator = 'operator';
+
+/** The request for a workflow. */
 export interface Started {
   readonly workflow: string;
   readonly key: string;
   readonly from: string;
   readonly input: unknown;
+  /** The orchestrator's clock, in runs of workflows that have timers. */
+  readonly atMs?: number;
 }
 
-/** What a flow hears: an answer, with the key of the call that it answers, or that it is cancelled, and by whom. */
+/** An event of a workflow: a response, with the key of its call, or a cancellation, which has no key. */
 export interface Heard extends Message {
   readonly key?: string;
   readonly by?: typeof byOperator;
   readonly output?: unknown;
+  readonly atMs?: number;
+  /** The release that logged it. Default 1. */
+  readonly release?: number;
 }
 
 /** A record of the log; `flow` is the key of a flow. */
 export type FlowRecord =
   | { readonly record: 'started'; readonly flow: string; readonly started: Started }
   | { readonly record: 'heard'; readonly flow: string; readonly heard: Heard }
+  /** Only of workflows with several releases: the start of a timer, and the outcome before the response is sent. */
+  | { readonly record: 'timer'; readonly flow: string; readonly key: string; readonly atMs: number }
+  | { readonly record: 'decided'; readonly flow: string; readonly outcome: Outcome }
   | { readonly record: 'ended'; readonly flow: string; readonly outcome: Outcome }
   | { readonly record: 'deployed'; readonly release: number }
   /** A time has passed, and the outcomes that were known when it began are forgotten. */
   | { readonly record: 'forgotten' };
 
-/** What a part of a flow asks for: a call of a service, or that time passes. */
+/** What a workflow requests: a call of a service, or a timer. */
 export interface Step {
   readonly key: string;
-  /** The flow, or the item of a forEach, that waits for the answer. */
+  /** The flow, or the item of a forEach, that waits for the response. */
   readonly by: string;
   readonly service?: string;
   readonly input?: unknown;
+  /** The duration of a timer. */
   readonly law?: Distribution;
-  /** The flow has gone on without it. */
+  /** The time of the event after which the workflow requested the timer. */
+  readonly startedAtMs?: number;
+  /** The workflow no longer waits for it. */
   readonly isTakenBack?: true;
-  /** In which turn of an orchestrator it is asked for, where there are several. */
+  /** During a replay: it is no longer held back. */
+  readonly isStarted?: true;
+  /** Its request may have been sent before a crash. */
+  readonly isResumed?: true;
+  /** The fencing token, where there are several orchestrators. */
   readonly epoch?: number;
 }
 
-/** A flow under way. */
+/** A workflow in progress. During a replay, `atMs` is the time of the last event that it has received. */
 export interface FlowAt extends Started {
-  /** Of the answers in the log, those that the flow has not heard since the restart, in their order. */
+  /** The logged events that it has not received since the restart, in their order. */
   readonly unheard: readonly Heard[];
-  /** What it has asked for during the recovery. Nobody has been asked yet. */
+  /** The steps that it waits for during a replay. */
   readonly held: readonly Step[];
+  /** When its timers started, by their keys. */
+  readonly timers?: Readonly<Record<string, number>>;
+  /** It has finished, and the response may not have been sent. */
+  readonly outcome?: Outcome;
+  /** It was recovered by a later release, so any of its steps may have been started before. */
+  readonly mayRepeat?: true;
+  /** After such a recovery: the keys of its running children that it has not requested again. */
+  readonly children?: readonly string[];
   /** An operator has cancelled it, so that its caller must be told. */
   readonly isStopped?: true;
 }
@@ -84,6 +108,12 @@ export function withRecord(known: Recovered, one: FlowRecord): Recovered {
     const at: FlowAt = { ...one.started, unheard: [], held: [] };
     return { ...known, flows: withRow(flows, one.flow, at) };
   }
+  if (one.record === 'decided')
+    return { ...known, flows: withFlow(flows, one.flow, () => ({ outcome: one.outcome })) };
+  if (one.record === 'timer') {
+    const timed = ({ timers }: FlowAt) => ({ timers: { ...timers, [one.key]: one.atMs } });
+    return { ...known, flows: withFlow(flows, one.flow, timed) };
+  }
   if (one.record === 'heard') {
     const heard = ({ unheard }: FlowAt) => ({
       unheard: [...unheard, one.heard],
@@ -110,7 +140,7 @@ export function outcomeOf({ outcomes, older }: Recovered, flow: string): Outcome
   return rowOf(outcomes, flow) ?? rowOf(older, flow);
 }
 
-/** The flow that asks under this key: the keys of its steps begin with its own. */
+/** The workflow of the step with this key: the keys of its steps begin with its own. */
 export function flowOf(flows: Table<FlowAt>, step: string): string | undefined {
   for (let end = step.lastIndexOf(':'); end > 0; end = step.lastIndexOf(':', end - 1)) {
     const flow = step.slice(0, end);

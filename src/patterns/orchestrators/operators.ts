@@ -1,22 +1,35 @@
 /**
- * What people do with workflows that are stuck: operations of the desk of an orchestrator. The key of a step is that of
- * its call, as the services and the story name it.
+ * Operator commands: what people do with workflows that are stuck, and deployments. The key of a step is that of its call, as
+ * the services and the trace name it.
  */
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { type FieldsOf, givenList, validateOptions } from '../../model/data/fields.ts';
+import { mark } from '../../model/machine/effects.ts';
+import type { Transaction } from './event-log.ts';
+import { byOperator, flowKey, withFlow } from './log.ts';
+import { type EngineSetup, tellStep } from './steps.ts';
+import { inOrder } from './workflow-runs.ts';
 
-/** Ends a workflow. Its open calls are taken back, and its caller is told that it was cancelled. */
+/** Installs a release of the workflows. The orchestrator runs it after its next restart. */
+export interface Deploy {
+  readonly type: 'DEPLOY';
+  readonly release: number;
+}
+
+/** Ends a workflow. Its open calls are cancelled, and its caller gets the error `cancelled`. */
 export interface CancelWorkflow {
   readonly type: 'CANCEL_WORKFLOW';
   readonly workflow: string;
   readonly key: string;
 }
 
-/** Asks again for a step, without waiting any longer. */
+/** Repeats the request of a step at once. */
 export interface RetryStep {
   readonly type: 'RETRY_STEP';
   readonly step: string;
 }
 
-/** Goes on without the answer of a step: the workflow hears this output in its place. */
+/** Continues without the response to a step: the workflow gets this output in its place. */
 export interface SkipStep {
   readonly type: 'SKIP_STEP';
   readonly step: string;
@@ -28,8 +41,53 @@ export interface ListWorkflows {
   readonly type: 'LIST_WORKFLOWS';
 }
 
-/** What an operator can ask for. It has happened when the desk leaves the mark `returned`. */
+/** A command of an operator. It has taken effect when the orchestrator leaves the mark `returned`. */
 export type OperatorAct = CancelWorkflow | RetryStep | SkipStep | ListWorkflows;
 
-/** Who has cancelled a workflow, where it was not its caller. */
-export const byOperator = 'operator';
+export function deploy(transaction: Transaction, { release }: Deploy): void {
+  transaction.force({ record: 'deployed', release }, {});
+}
+
+export function cancelWorkflow(transaction: Transaction, { workflow, key }: CancelWorkflow): void {
+  const flow = flowKey(workflow, key);
+  const flows = withFlow(transaction.context.flows, flow, () => ({ isStopped: true }));
+  transaction.assign({ flows });
+  transaction.forceEvent(flow, { type: 'CANCEL', by: byOperator }, { isAct: true });
+}
+
+/** A skipped step ends with the operator's output, which the engine logs like any response. */
+export function commandStep(
+  setup: EngineSetup,
+  transaction: Transaction,
+  command: RetryStep | SkipStep,
+): void {
+  const { from: _, now: __, ...message } = command as typeof command & Record<string, unknown>;
+  tellStep(setup, transaction, command.step, message);
+}
+
+export function listWorkflows(transaction: Transaction): void {
+  const flows = inOrder(transaction.context.flows).map(([flow]) => flow);
+  transaction.emit(mark('open-workflows', { flows }));
+}
+
+const commandFields: { readonly [O in Deploy | OperatorAct as O['type']]: FieldsOf<O> } = {
+  DEPLOY: { type: true, release: true },
+  CANCEL_WORKFLOW: { type: true, workflow: true, key: true },
+  RETRY_STEP: { type: true, step: true },
+  SKIP_STEP: { type: true, step: true, output: true },
+  LIST_WORKFLOWS: { type: true },
+};
+
+export function validateDeploys(
+  owner: string,
+  deploys: readonly (Deploy | OperatorAct)[] | undefined,
+): void {
+  for (const [index, command] of givenList(deploys, `${owner}: deploys`).entries()) {
+    const { type } = command;
+    if (!Object.hasOwn(commandFields, type))
+      throw new UserMistake(
+        `${owner}: deploys[${index}] has the unknown type ${JSON.stringify(type)}${suggestion(type, Object.keys(commandFields))}`,
+      );
+    validateOptions<object>(owner, command, commandFields[type], `deploys[${index}].`);
+  }
+}

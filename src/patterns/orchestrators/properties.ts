@@ -3,8 +3,9 @@ import { alwaysPossible, invariant } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
 import type { LiveProcess, Nodes, ProcessView, View } from '../../model/system/view.ts';
 import { type Observed, observer as serviceObserver, withEffect } from '../services/properties.ts';
-import type { OrchestratorContext } from './desk.ts';
+import type { OrchestratorContext } from './event-log.ts';
 import { flowOf } from './log.ts';
+import { unfinishedAtCentral } from './progress.ts';
 
 export type OrchestratorView = View<Nodes, Observed>;
 
@@ -72,11 +73,12 @@ export function settled({ observed }: OrchestratorView): boolean {
   return observed.open.size === 0;
 }
 
+/** Undefined if an order is stuck: the orchestrator has accepted it, and it has no reason to wait. */
 export function blocked(view: OrchestratorView): string | undefined {
   const count = view.observed.open.size;
   const orders = `${count} order${count === 1 ? '' : 's'}`;
-  const context = contextOf(view);
-  if (context === undefined) return `${orders} unanswered: the orchestrator is down`;
-  if (context.flows.size > 0) return `${orders} under way when the run ended`;
-  return `${orders} lost on the way, and nobody asks again`;
+  if (contextOf(view) === undefined) return `${orders} unanswered: the orchestrator is down`;
+  const open = unfinishedAtCentral(view, 'orchestrator/desk');
+  if (open === undefined) return `${orders} lost on the way, and nobody asks again`;
+  return open.waitsFor && `${orders} unanswered: ${open.waitsFor}`;
 }

@@ -1,9 +1,8 @@
 /**
- * A step of a flow: an instance of a family of the orchestrator's node, from the call of a service until its answer.
- * It asks again, under the same key, for what is not answered. A step that only lets time pass ends when the time
- * is over.
+ * A step of a workflow, from the request to a service until its response. It repeats a request without a response under the
+ * same key (at-least-once delivery). A timer is a step without a service.
  */
-import { and, assign, emit, setup } from 'xstate';
+import { and, assign, emit, enqueueActions, setup } from 'xstate';
 import {
   type Effect,
   type Message,
@@ -12,16 +11,19 @@ import {
   type Send,
 } from '../../model/machine/effects.ts';
 import type { Directory } from '../composition/rules.ts';
-import type { ServiceMessage } from '../services/messages.ts';
+import type { Failed, Reply, ServiceMessage } from '../services/messages.ts';
+import { reportedError } from './failures.ts';
 import type { Heard, Step } from './log.ts';
 import type { RetryStep, SkipStep } from './operators.ts';
 
 export interface StepContext extends Step {
   readonly heard?: Heard;
   readonly isSkipped?: true;
+  /** A request was repeated to a service that does not recognize its key. */
+  readonly isRepeated?: true;
 }
 
-/** What a step that is over tells: who waits for its answer, and the answer. */
+/** The result of a step, and who waits for it. */
 export interface StepOutput {
   readonly by: string;
   readonly heard: Heard;
@@ -29,12 +31,18 @@ export interface StepOutput {
   readonly isSkipped?: true;
 }
 
-/** The flow no longer waits for the step. */
-export interface TakeBack {
-  readonly type: 'TAKE_BACK';
+/** `TAKE_BACK`: the workflow no longer waits for the step. */
+export type StepCommand = { readonly type: 'TAKE_BACK' } | RetryStep | SkipStep;
+
+export const stepOutput = ({ by, heard, isSkipped }: StepContext): StepOutput | null =>
+  heard === undefined ? null : { by, heard, ...(isSkipped && { isSkipped }) };
+
+export function skipped({ key }: Step, command: unknown): Partial<StepContext> {
+  const { output = null } = command as SkipStep;
+  return { heard: { type: 'reply', key, output }, isSkipped: true };
 }
 
-/** Says in which turn of an orchestrator a service is asked, where there are several. */
+/** Adds the fencing token, where there are several orchestrators. */
 const withEpoch = <M extends Message>(asked: Send<M>, epoch: number | undefined): Send<M> =>
   epoch === undefined ? asked : { ...asked, message: { ...asked.message, epoch } };
 
@@ -45,7 +53,7 @@ export function stepMachine(services: Directory) {
     types: {
       context: {} as StepContext,
       input: {} as Step,
-      events: {} as Received<ServiceMessage | TakeBack | RetryStep | SkipStep>,
+      events: {} as Received<ServiceMessage | StepCommand>,
       emitted: {} as Effect,
       output: {} as StepOutput | null,
     },
@@ -60,15 +68,22 @@ export function stepMachine(services: Directory) {
       takeBack: emit(({ context: { service = '', key, epoch } }) =>
         withEpoch(services.cancel(service, key), epoch),
       ),
-      noteAgain: emit(({ context: { service, key } }) => mark('asked-again', { service, key })),
-      keepAnswer: assign(({ event }) => {
-        const { from: _, ...heard } = event as Received<ServiceMessage>;
-        return { heard };
+      noteAgain: enqueueActions(({ context: { service = '', key }, enqueue }) => {
+        enqueue.emit(mark('asked-again', { service, key }));
+        if (services.effects?.(service) === 'every') enqueue.assign({ isRepeated: true });
       }),
-      keepOutput: assign(({ context: { key }, event }) => {
-        const { output = null } = event as SkipStep;
-        return { heard: { type: 'reply', key, output }, isSkipped: true as const };
+      keepAnswer: assign(({ context: { isRepeated, isResumed }, event }) => {
+        const { from: _, ...response } = event as Received<Reply | Failed>;
+        if (response.type === 'reply') return { heard: response };
+        const error = reportedError(response.error, {
+          policies: [],
+          isAnyOpen: false,
+          isResumed: false,
+          isAnyDuplicated: isRepeated === true || isResumed === true,
+        });
+        return { heard: { ...response, error } };
       }),
+      keepOutput: assign(({ context, event }) => skipped(context, event)),
       noteTime: assign(({ context }) => ({
         heard: { type: 'reply', key: context.key, output: null },
       })),
@@ -102,7 +117,7 @@ export function stepMachine(services: Directory) {
         on: { TAKE_BACK: nothing, SKIP_STEP: { target: 'over', actions: 'keepOutput' } },
         after: { time: { target: 'over', actions: 'noteTime' } },
       },
-      // The answer may come all the same, and says what has become of the call.
+      // A response may still come, and says what has become of the call.
       'taken back': {
         entry: 'takeBack',
         on: {
@@ -113,7 +128,6 @@ export function stepMachine(services: Directory) {
       },
       over: { type: 'final' },
     },
-    output: ({ context: { by, heard, isSkipped } }) =>
-      heard === undefined ? null : { by, heard, ...(isSkipped && { isSkipped }) },
+    output: ({ context }) => stepOutput(context),
   });
 }

@@ -1,8 +1,10 @@
 /** What the order flow promises when orchestrators run it: the same as elsewhere, seen through the marks of workflows. */
+import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
 import { alwaysPossible } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
-import type { Nodes, ProcessView, View } from '../../model/system/view.ts';
-import { hasEpochLeft } from '../orchestrators/distributed-properties.ts';
+import type { Nodes, View } from '../../model/system/view.ts';
+import { hasEpochLeft, unfinishedAtGroup } from '../orchestrators/distributed-progress.ts';
+import { unfinishedAtCentral } from '../orchestrators/progress.ts';
 import { observer as calls, type Observed as ObservedCalls } from '../services/properties.ts';
 import { type Observed as ObservedOrders, observer as orders } from './observer.ts';
 import { isolation as isolationOfOrders, properties as propertiesOfOrders } from './properties.ts';
@@ -66,16 +68,19 @@ export function settled({ observed }: OrchestratedView): boolean {
   return observed.calls.open.size === 0 && observed.open === 0;
 }
 
-/** Why an order can have no answer. */
+/** Why an order can have no response. Undefined if it is stuck. */
 export function blocked(view: OrchestratedView): string | undefined {
   const { open, calls: asked } = view.observed;
   const count = Math.max(open, asked.open.size);
   const what = `${count} order${count === 1 ? '' : 's'}`;
-  const nodes = [...new Set((view.all as readonly ProcessView[]).map(({ node }) => node))];
-  const down = nodes.filter((node) => !view.isUp(node));
-  if (down.length > 0)
-    return `${what} open: ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} down`;
-  return open > 0
-    ? `${what} under way when the run ended`
-    : `${what} lost on the way, and nobody asks again`;
+  const { coordination } = view.parameters as { readonly coordination: string };
+  const accepted =
+    coordination === 'central'
+      ? unfinishedAtCentral(view, 'orchestrator1/desk')
+      : unfinishedAtGroup(view, coordination);
+  if (accepted !== undefined) return accepted.waitsFor && `${what} open: ${accepted.waitsFor}`;
+  const missing = needsAllNodes(view);
+  return missing === undefined
+    ? `${what} lost on the way, and nobody asks again`
+    : `${what} open: ${missing}`;
 }

@@ -10,7 +10,7 @@ import { type Effect, type Received, send } from '../../model/machine/effects.ts
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
 import { attemptOf, type Call, type Probe, type ServiceMessage } from '../services/messages.ts';
 import type { Phase, Phased } from '../services/phases.ts';
-import type { Services } from '../services/services.ts';
+import type { NodesById, Services } from '../services/services.ts';
 import type { Message, Order, Request } from './messages.ts';
 import { type ServiceInput, serviceMachine } from './service.ts';
 
@@ -122,10 +122,14 @@ function defineResource(id: string, options: ResourceOptions): Node {
  *
  * Throws a {@link UserMistake} for an option that is not legal.
  */
-export function withResources<TService extends string, TId extends string>(
-  services: Services<TService>,
+export function withResources<
+  TService extends string,
+  TId extends string,
+  TNodes extends object = NodesById<TService>,
+>(
+  services: Services<TService, TNodes>,
   resources: Readonly<Record<TId, ResourceOptions>>,
-): Services<TService | TId> {
+): Services<TService | TId, TNodes & NodesById<TId>> {
   const own = Object.keys(resources) as TId[];
   const ids: readonly (TService | TId)[] = [...services.ids, ...own];
   for (const id of own)

@@ -45,17 +45,39 @@ function namesOf(policies: readonly Policy[]): readonly string[] {
  *       guarded(services, [retry({ attempts: 3 }), circuitBreaker(), timeout({ after: constant(200) })])
  */
 export function guarded(services: Services<string>, policies: readonly Policy[]): Guarded {
+  const addressOf = ({ service, key }: Call | Cancel | Probe) => services.cancel(service, key).to;
+  const { effects } = services;
+  const { processes, families, sent } = stacked(policies, { prefix: '', addressOf, effects });
+  return {
+    processes,
+    families,
+    call: (service, key, input) =>
+      sent(0, { type: 'call', service, key, ...(input === undefined ? {} : { input }) }),
+    cancel: (service, key) => sent(0, { type: 'cancel', service, key }),
+  };
+}
+
+/** Where a stack of policies stands. */
+interface StackSite extends Pick<Place, 'effects'> {
+  /** Of the names of its processes. */
+  readonly prefix: string;
+  /** Where a message for a service goes after the last policy. */
+  addressOf(message: Call | Cancel | Probe): Send['to'];
+}
+
+/** The processes of policies that call each other, the first being the outermost. */
+export function stacked(policies: readonly Policy[], { prefix, addressOf, effects }: StackSite) {
   for (const [index, one] of policies.entries())
     if (typeof one?.parts !== 'function')
       throw new UserMistake(
         `policy ${index + 1} is ${JSON.stringify(one)}; write a policy, such as retry({ attempts: 3 })`,
       );
-  const names = namesOf(policies);
+  const names = namesOf(policies).map((name) => prefix + name);
   const direct = <M extends Call | Cancel | Probe>(message: M): Send<M> =>
-    send(services.cancel(message.service, message.key).to, message);
-  /** Where a message goes at this depth: to the next policy, or to the desk of the service. */
+    send(addressOf(message), message);
+  /** Where a message goes at this depth: to the next policy, or to the service. */
   const sent = <M extends Call | Cancel>(depth: number, message: M): Send<M> => {
-    // Always evaluated: an unknown service is refused before anything has happened.
+    // Always evaluated: an unknown service is rejected before anything has happened.
     const { to } = direct(message);
     return send(names[depth] ?? to, message);
   };
@@ -66,17 +88,15 @@ export function guarded(services: Services<string>, policies: readonly Policy[])
       family: (of) => `${name}-${of}`,
       below: (message) => sent(index + 1, message),
       direct,
-      effects: services.effects,
+      effects,
     };
     return policy.parts(place);
   });
-  return {
-    processes: Object.fromEntries(built.map(({ process }, index) => [names[index], process])),
-    families: Object.assign({}, ...built.map(({ families }) => families ?? {})),
-    call: (service, key, input) =>
-      sent(0, { type: 'call', service, key, ...(input === undefined ? {} : { input }) }),
-    cancel: (service, key) => sent(0, { type: 'cancel', service, key }),
-  };
+  const processes: Guarded['processes'] = Object.fromEntries(
+    built.map(({ process }, index) => [names[index], process]),
+  );
+  const families: Guarded['families'] = Object.assign({}, ...built.map((one) => one.families));
+  return { names, processes, families, sent };
 }
 
 /** A node with a client and its policies. The client is the process `client`. */

@@ -22,6 +22,7 @@ import {
   withCallReplaced,
   withoutCall as without,
 } from './call-lists.ts';
+import { attemptKey, type FailureJob, takesFailureAsFinal } from './failure-log.ts';
 import { type Asker, askers, type Held, isSame, leastOf, nextOf } from './held.ts';
 import {
   type Attempt,
@@ -35,7 +36,7 @@ import {
   type Reply,
   type ServiceMessage,
 } from './messages.ts';
-import type { FullOptions, Scripted } from './options.ts';
+import { type FullOptions, hasTransientFailures, type Scripted } from './options.ts';
 import { emptyTable, hasRow, rowOf, type Table, tableOf, withRow } from './table.ts';
 
 export interface DeskContext {
@@ -51,6 +52,8 @@ export interface DeskContext {
   readonly congestion: 'none' | 'forming' | 'standing';
   /** The answer of each key; only if the effect of a key happens once. */
   readonly answers: Table<unknown>;
+  /** The errors that were reported as final, by attempt; absent while none is known. */
+  readonly failures?: Table<string>;
   /** The number of calls of each key; only for a service with a script. */
   readonly attempts: Table<number>;
   /** The number of effects. */
@@ -66,6 +69,11 @@ type Events =
   | Received<{ type: 'BROKE' } | { type: 'REPAIRED' }>
   | Finished;
 type Emitted = Effect<ServiceMessage, EffectRecord>;
+
+interface Failing {
+  readonly context: DeskContext;
+  readonly enqueue: { emit(effect: Emitted): void; assign(changes: Partial<DeskContext>): void };
+}
 
 /** The call at the place that an instance reports. */
 function heldAt(calls: readonly Held[], event: unknown): Held {
@@ -93,16 +101,43 @@ export function deskMachine(id: string, options: FullOptions) {
   const failed = (call: Attempt & { readonly key: string }, error: Failure | string): Failed => {
     return { type: 'failed', key: call.key, error, ...attemptOf(call) };
   };
+  const mayFailTransiently = hasTransientFailures(options);
+  const isFinal = (call: Received<Call>): boolean =>
+    mayFailTransiently && takesFailureAsFinal(call);
+  const senderOf = (call: Received<Call>): Asker => {
+    return { from: call.from, ...attemptOf(call), ...(isFinal(call) && { final: true }) };
+  };
   /** The call as the desk keeps it: with its sender. */
-  const asked = ({ key, from, input, attempt }: Received<Call>): Omit<Held, 'place'> => ({
-    ...{ key, from, input },
-    ...attemptOf({ attempt }),
-  });
-  /** The failure for each sender that waits for this call. */
-  const failures = (held: Held, error: Failure | string) =>
-    askers(held).map(({ from, ...attempt }) =>
-      send(from, failed({ key: held.key, ...attempt }, error)),
-    );
+  const asked = (call: Received<Call>): Omit<Held, 'place'> => {
+    return { key: call.key, input: call.input, ...senderOf(call) };
+  };
+  /** Fails the call for these senders. A final failure is durable before it is reported. */
+  const fail = (
+    { context, enqueue }: Failing,
+    key: string,
+    senders: readonly Asker[],
+    error: Failure | string,
+  ): void => {
+    const responses = senders.map((one) => send(one.from, failed({ key, ...one }, error)));
+    const records = senders
+      .filter(({ final }) => final)
+      .map((one) => ({ failed: attemptKey(key, one), error }));
+    if (records.length === 0) {
+      for (const response of responses) enqueue.emit(response);
+      return;
+    }
+    const { failures = emptyTable } = context;
+    enqueue.assign({
+      failures: records.reduce((all, one) => withRow(all, one.failed, error), failures),
+    });
+    enqueue.emit(start('failures', 'log', { records, responses } satisfies FailureJob));
+  };
+  const reject = (args: Failing & { readonly event: unknown }, error: Failure): void => {
+    const call = args.event as Received<Call>;
+    fail(args, call.key, [senderOf(call)], error);
+  };
+  const earlierError = ({ failures = emptyTable }: DeskContext, call: Received<Call>) =>
+    isFinal(call) ? rowOf(failures, attemptKey(call.key, call)) : undefined;
   const scripted = (context: DeskContext, event: unknown): Scripted | undefined => {
     const turn = turnOf(context, heldAt(context.working, event));
     return script?.[Math.min(turn, script.length) - 1];
@@ -118,6 +153,12 @@ export function deskMachine(id: string, options: FullOptions) {
       /** An idempotent service answers a known key without doing the work again. */
       isKnown: ({ context, event }) =>
         effects === 'once' && hasRow(context.answers, (event as Call).key),
+      /** Failures from before a crash are in their log, which the desk reads until it knows of one. */
+      needsFailures: ({ context, event }) =>
+        context.failures === undefined && isFinal(event as Received<Call>) && !('isRead' in event),
+      hasFailedBefore: ({ context, event }) =>
+        earlierError(context, event as Received<Call>) !== undefined,
+      isOfFailureLog: ({ event }) => (event as Finished).family === 'failures',
       /** A key that is already in service is not served twice. */
       isUnderWay: ({ context, event }) =>
         effects === 'once' && (isIn(context.waiting, event) || isIn(context.working, event)),
@@ -144,30 +185,43 @@ export function deskMachine(id: string, options: FullOptions) {
         const reply: Reply = { type: 'reply', key, output, ...attemptOf({ attempt }) };
         return send(from, reply);
       }),
+      readFailures: emit(({ event }) =>
+        start('failures', 'log', {
+          request: event as Received<Call>,
+          records: [],
+        } satisfies FailureJob),
+      ),
+      /** The failure log has been read for a request, or written for responses. */
+      continueCall: enqueueActions(({ event, enqueue }) => {
+        const { request, records, responses = [] } = (event as Finished).output as FailureJob;
+        for (const response of responses) enqueue.emit(response);
+        if (request === undefined) return;
+        if (records.length > 0)
+          enqueue.assign({ failures: tableOf(records.map((one) => [one.failed, one.error])) });
+        enqueue.raise({ ...request, isRead: true } as Received<Call>);
+      }),
+      failAgain: emit(({ context, event }) => {
+        const call = event as Received<Call>;
+        return send(call.from, failed(call, earlierError(context, call) as string));
+      }),
       /** A retry of a running call shares its answer. Exact duplicates are ignored. */
       join: assign(({ context, event }) => {
-        const { key, from, attempt } = event as Received<Call>;
-        const other: Asker = { from, ...attemptOf({ attempt }) };
+        const { key } = event as Received<Call>;
+        const other = senderOf(event as Received<Call>);
         const joined = (held: Held): Held =>
           held.key !== key || askers(held).some((one) => isSame(one, other))
             ? held
             : { ...held, others: [...(held.others ?? []), other] };
         return { waiting: context.waiting.map(joined), working: context.working.map(joined) };
       }),
-      refuseBroken: emit(({ event }) => {
-        const call = event as Received<Call>;
-        return send(call.from, failed(call, 'unavailable'));
-      }),
+      refuseBroken: enqueueActions((args) => reject(args, 'unavailable')),
       /** A probe is answered at once, however long the queue is. */
       answerProbe: emit(({ event }) => {
         const { key, from, attempt } = event as Received<Probe>;
         const reply: Reply = { type: 'reply', key, output: null, ...attemptOf({ attempt }) };
         return send(from, reply);
       }),
-      refuseFull: emit(({ event }) => {
-        const call = event as Received<Call>;
-        return send(call.from, failed(call, 'full'));
-      }),
+      refuseFull: enqueueActions((args) => reject(args, 'full')),
       serve: enqueueActions(({ context, event, enqueue }) => {
         const call = asked(event as Received<Call>);
         const place = String(freePlaceIn(context.working));
@@ -189,7 +243,7 @@ export function deskMachine(id: string, options: FullOptions) {
         const least = leastOf(context.waiting, priority);
         enqueue.assign({ waiting: without(context.waiting, least) });
         if (isTimed) enqueue.emit(stop('wait', least.place));
-        for (const said of failures(least, 'shed')) enqueue.emit(said);
+        fail({ context, enqueue }, least.key, askers(least), 'shed');
       }),
       /** Calls have waited without a break for the interval: new calls may wait only for the target time. */
       noteStanding: assign({ congestion: 'standing' }),
@@ -213,10 +267,13 @@ export function deskMachine(id: string, options: FullOptions) {
       }),
       sayWhyNot: enqueueActions(({ context, event, enqueue }) => {
         const held = heldAt(context.working, event);
-        for (const said of failures(held, refuses(held.input) ?? 'error')) enqueue.emit(said);
+        // Every request with this input is refused, so there is nothing to remember.
+        const senders = askers(held).map(({ final: _, ...sender }) => sender);
+        fail({ context, enqueue }, held.key, senders, refuses(held.input) ?? 'error');
       }),
       sayError: enqueueActions(({ context, event, enqueue }) => {
-        for (const said of failures(heldAt(context.working, event), 'error')) enqueue.emit(said);
+        const held = heldAt(context.working, event);
+        fail({ context, enqueue }, held.key, askers(held), 'error');
       }),
       /** The effect is forced to the log before the answer is sent. */
       takeEffect: enqueueActions(({ context, event, enqueue }) => {
@@ -234,7 +291,7 @@ export function deskMachine(id: string, options: FullOptions) {
       }),
       answerCall: enqueueActions(({ context, event, enqueue }) => {
         const held = heldAt(context.working, event);
-        for (const { from, ...attempt } of askers(held)) {
+        for (const { from, final: _, ...attempt } of askers(held)) {
           const output = answer(held.input);
           const reply: Reply = { type: 'reply', key: held.key, output, ...attempt };
           enqueue.emit(send(from, reply));
@@ -253,7 +310,7 @@ export function deskMachine(id: string, options: FullOptions) {
         const held = heldAt(context.waiting, event);
         enqueue.assign({ waiting: without(context.waiting, held) });
         const error = sheds === undefined ? 'waited' : 'shed';
-        for (const said of failures(held, error)) enqueue.emit(said);
+        fail({ context, enqueue }, held.key, askers(held), error);
       }),
       forget: enqueueActions(({ context, event, enqueue }) => {
         const { key, from, attempt, answered } = event as Received<Cancel>;
@@ -263,7 +320,8 @@ export function deskMachine(id: string, options: FullOptions) {
         );
         if (held === undefined) return;
         const left = askers(held).filter((one) => !isSame(one, gone));
-        if (answered === true) enqueue.emit(send(from, failed({ key, ...gone }, 'cancelled')));
+        const own = askers(held).filter((one) => isSame(one, gone));
+        if (answered === true) fail({ context, enqueue }, key, own, 'cancelled');
         const [first, ...others] = left;
         if (first !== undefined) {
           // Other senders wait for the same call: it goes on for them.
@@ -298,6 +356,8 @@ export function deskMachine(id: string, options: FullOptions) {
         on: {
           call: [
             { guard: 'isKnown', actions: 'answerAgain' },
+            { guard: 'needsFailures', actions: 'readFailures' },
+            { guard: 'hasFailedBefore', actions: 'failAgain' },
             { guard: 'isUnderWay', actions: 'join' },
             { guard: 'isBroken', actions: 'refuseBroken' },
             { guard: 'hasServer', actions: 'serve' },
@@ -308,6 +368,7 @@ export function deskMachine(id: string, options: FullOptions) {
           cancel: { actions: ['forget', 'noteEmpty'] },
           probe: [{ guard: 'isBroken', actions: 'refuseBroken' }, { actions: 'answerProbe' }],
           FINISHED: [
+            { guard: 'isOfFailureLog', actions: 'continueCall' },
             { guard: 'isWaitOver', actions: ['giveUp', 'noteEmpty'] },
             { guard: 'isIntervalOver', actions: 'noteStanding' },
             { guard: 'isRefused', actions: ['sayWhyNot', 'release', 'serveNext', 'noteEmpty'] },

@@ -1,5 +1,5 @@
 /** Calls that a service has accepted: who sent them, and where each waits or is served. */
-import type { Attempt } from './messages.ts';
+import { type Attempt, attemptOf } from './messages.ts';
 
 /** A call at the service. */
 export interface Held {
@@ -9,6 +9,8 @@ export interface Held {
   /** The place where it waits or is served: the name of the instance that measures its time. */
   readonly place: string;
   readonly attempt?: string;
+  /** The sender takes a failure as final. */
+  readonly final?: true;
   /** Retries of the same call, where its effect happens once: they share its answer. */
   readonly others?: readonly Asker[];
 }
@@ -16,11 +18,12 @@ export interface Held {
 /** A sender of a call. */
 export interface Asker extends Attempt {
   readonly from: string;
+  readonly final?: true;
 }
 
 /** All senders that get the answer of a call. */
-export function askers({ from, attempt, others = [] }: Held): readonly Asker[] {
-  return [attempt === undefined ? { from } : { from, attempt }, ...others];
+export function askers({ from, attempt, final, others = [] }: Held): readonly Asker[] {
+  return [{ from, ...attemptOf({ attempt }), ...(final && { final }) }, ...others];
 }
 
 export function isSame(one: Asker, other: Asker): boolean {

@@ -11,6 +11,8 @@ export interface Call {
   readonly input?: unknown;
   /** The attempt of the call, where there can be several. The answer repeats it. */
   readonly attempt?: string;
+  /** The caller takes a failure of this attempt as final, so a service with `effects: 'once'` must never execute it later. */
+  readonly final?: true;
 }
 
 /** A caller no longer waits: the service drops the call if its work has not begun. */

@@ -127,3 +127,10 @@ export function fullOptions(id: string, options: ServiceOptions): FullOptions {
   }
   return full;
 }
+
+/** Whether an idempotent service can fail a request that it would execute if it came again. */
+export function hasTransientFailures(options: FullOptions): boolean {
+  const { effects, errorRate, script, queue, breakdowns, waitsAtMost, sheds } = options;
+  const mayFail = errorRate > 0 || script?.includes('fail') === true || queue !== null;
+  return effects === 'once' && (mayFail || [breakdowns, waitsAtMost, sheds].some(Boolean));
+}

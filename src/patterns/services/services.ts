@@ -10,10 +10,12 @@ import {
   type Process,
 } from '../../model/machine/process.ts';
 import { deskMachine } from './desk.ts';
+import { failureLog } from './failure-log.ts';
 import type { Call, Cancel, EffectRecord } from './messages.ts';
 import {
   type FullOptions,
   fullOptions,
+  hasTransientFailures,
   type ServiceEffects,
   type ServiceOptions,
 } from './options.ts';
@@ -40,8 +42,9 @@ export function defineService(id: NodeId, options: ServiceOptions = {}): Node {
       delays: { working: breakdowns.after, repair: breakdowns.repair },
     }),
   };
+  const failures = hasTransientFailures(full) && { failures: failureLog };
   const processes = { desk, ...health } as unknown as Readonly<Record<string, Process>>;
-  return defineNode({ processes, families: familiesOf(full) });
+  return defineNode({ processes, families: { ...familiesOf(full), ...failures } });
 }
 
 function familiesOf({ time, errorRate, waitsAtMost, sheds }: FullOptions) {
@@ -72,11 +75,13 @@ function familiesOf({ time, errorRate, waitsAtMost, sheds }: FullOptions) {
   return { work, wait: defineFamily({ machine: waitMachine, delays: { patience: waitsAtMost } }) };
 }
 
-/** Services by their ids. */
-export interface Services<TId extends string> {
+export type NodesById<TId extends string> = Readonly<Record<TId, Node>>;
+
+/** Services by their ids. A workflow is a service without a node of its own. */
+export interface Services<TId extends string, TNodes extends object = NodesById<TId>> {
   readonly ids: readonly TId[];
   /** The nodes of the services, for `defineSystem`. */
-  readonly nodes: Readonly<Record<TId, Node>>;
+  readonly nodes: TNodes;
   /** `emit(({ event }) => services.call('payments', event.call, { amount: 5 }))` */
   call(id: TId, key: string, input?: unknown): Send<Call>;
   /** Tells the service that the caller no longer waits. */

@@ -25,6 +25,7 @@ import type { Streams } from '../random.ts';
 import { microseconds } from '../sampling.ts';
 import type { Timeline } from '../timeline.ts';
 import type { ActiveFaults, Occurrence } from './active-faults.ts';
+import { leaderIn, targetsLeader } from './leader.ts';
 import { chosenLinks } from './partitions.ts';
 
 /** What the simulation must do at once when a fault begins or ends. */
@@ -109,7 +110,8 @@ export class Injector {
     if (this.#isHealed) return;
     const { fault } = occurrence;
     if (fault.fault === 'crash') {
-      if (moment === 'begin') yield { type: 'crash', fault };
+      if (targetsLeader(this.#instance, fault)) yield* this.#crashLeader(fault, at, view);
+      else if (moment === 'begin') yield { type: 'crash', fault };
       else yield { type: 'restart', node: fault.node };
     } else if (fault.fault === 'restart') {
       const { node, mark } = fault;
@@ -124,6 +126,16 @@ export class Injector {
         if (moment === 'end') yield* this.#end(lasting);
         else yield* this.#turn(lasting, at);
       }
+    }
+  }
+
+  /** While no node leads, the crash waits for one. */
+  *#crashLeader(fault: CrashFault, at: number, view: () => View): Actions {
+    const node = leaderIn(this.#instance, view());
+    if (node !== undefined) yield { type: 'crash', fault: { ...fault, node } };
+    else {
+      const later = at + microseconds(1);
+      this.#timeline.schedule({ at: later, kind: 'fault', occurrence: { fault }, moment: 'begin' });
     }
   }
 

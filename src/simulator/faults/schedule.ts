@@ -21,11 +21,16 @@ import {
 import type { CrashPoint, Fault, Schedule, Span } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { catalogue, type Entry, type Field, faultKinds } from './catalogue.ts';
+import { targetsLeader, validateLeaderCrash } from './leader.ts';
 
 /** Returns the schedule if it is legal for the system. Throws a {@link UserMistake} otherwise. */
 export function legalSchedule(instance: Instance, schedule: Schedule): Schedule {
   refuseBadFaults(schedule);
   for (const [index, fault] of schedule.entries()) {
+    if (targetsLeader(instance, fault)) {
+      validateLeaderCrash(instance, fault, nameOf(fault, index));
+      continue;
+    }
     // Throws for a node that the system does not have.
     for (const id of nodesNamedBy(fault)) instance.node(id);
     if ('shape' in fault && fault.shape === 'primaries' && instance.system.primaries === undefined)

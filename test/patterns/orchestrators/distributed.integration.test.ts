@@ -116,10 +116,11 @@ test('which is not so when the next one does not play back what was answered', (
 });
 
 describe('a release that was deployed', () => {
+  // Under this seed a booking is in progress when the leader crashes.
   const asked = (coordination: By, deploys: string) => {
     const parameters = { coordination, deploys };
     const system = distributedOrchestrator as AnySystem;
-    const { metrics, properties } = run(system, { seed: 1, scenario: 'release', parameters });
+    const { metrics, properties } = run(system, { seed: 2, scenario: 'release', parameters });
     const violated = properties.filter(({ verdict }) => verdict === 'violated');
     return { violated: violated.map(({ name }) => name), metrics };
   };

@@ -26,6 +26,7 @@ import {
   keyOf,
   lastOf,
   learned,
+  resolutionOf,
   since,
   type Transaction,
 } from './transactions.ts';
@@ -74,7 +75,20 @@ export interface Returned {
   readonly place: number;
 }
 
-type ServerMessage = Propose | Prepare | Decided | Heartbeat | Join | Admit | Refuse | Returned;
+/** After a crash, and while nobody leads: how has this transaction ended? Its processes on the other nodes may be gone. */
+export interface Query {
+  readonly type: 'QUERY';
+  readonly transaction: Transaction;
+}
+
+export interface Resolution {
+  readonly type: 'RESOLUTION';
+  readonly key: string;
+  readonly decision: 'COMMIT' | 'ABORT';
+}
+
+type Recovery = Join | Admit | Refuse | Returned | Query | Resolution;
+type ServerMessage = Propose | Prepare | Decided | Heartbeat | Recovery;
 
 export interface GroupInput {
   readonly self: NodeId;
@@ -134,6 +148,10 @@ function isSenior({ self, nodes, known, returned }: GroupContext): boolean {
   return nodes.find((node) => placeOf(node) === longest) === self;
 }
 
+/** It has crashed or was dropped from the group, so its log may be short. */
+const wasAway = ({ isBack, members, self }: GroupContext): boolean =>
+  isBack || !members.includes(self);
+
 export function groupRules(protocol: CommitProtocol) {
   type Enqueue = {
     emit(effect: Effect<Message, GroupRecord>): void;
@@ -188,9 +206,8 @@ export function groupRules(protocol: CommitProtocol) {
       mayLead: ({ context }) =>
         context.known.doubt === null &&
         nextEpoch(context) <= context.epochs &&
-        context.members.includes(context.self) &&
-        (!protocol.goesOnWithoutSilent || !context.isBack || isSenior(context)),
-      isBack: ({ context }) => context.isBack,
+        (!protocol.goesOnWithoutSilent || !wasAway(context) || isSenior(context)),
+      isBack: ({ context }) => wasAway(context),
       isCopy: ({ context: { known }, event }) =>
         known.doubt !== null && keyOf(prepared({ event })) === keyOf(known.doubt),
       isNext: ({ context: { known, held }, event }) => {
@@ -340,12 +357,28 @@ export function groupRules(protocol: CommitProtocol) {
         tell(enqueue, news);
       }),
       noteApart: emit(mark('apart')),
+      /** Only a log without a transaction in doubt has a known length. */
       sayReturned: emit(({ context: { self, nodes, known } }) =>
-        send<Returned>(others({ self, members: nodes }), {
-          type: 'RETURNED',
-          place: known.log.size,
-        }),
+        send<Returned | Query>(
+          others({ self, members: nodes }),
+          known.doubt === null
+            ? { type: 'RETURNED', place: known.log.size }
+            : { type: 'QUERY', transaction: known.doubt },
+        ),
       ),
+      answerQuery: enqueueActions(({ context: { self, known }, event, enqueue }) => {
+        const { from, transaction } = event as Received<Query>;
+        const decision = resolutionOf(known, self, transaction);
+        if (decision !== undefined)
+          enqueue.emit(
+            send<Resolution>(from, { type: 'RESOLUTION', key: keyOf(transaction), decision }),
+          );
+      }),
+      resolve: enqueueActions(({ context: { known, process }, event, enqueue }) => {
+        const { key, decision } = event as Resolution;
+        if (known.doubt !== null && process !== null && key === keyOf(known.doubt))
+          enqueue.emit(send(process.join('/'), { type: decision }));
+      }),
       noteReturned: assign(({ context: { returned }, event }) => {
         const { from, place } = event as Received<Returned>;
         return { returned: { ...returned, [nodeOfAddress(from)]: place } };

@@ -59,6 +59,8 @@ export function groupServer(protocol: CommitProtocol) {
           ADMIT: { guard: 'isCurrent', target: '.listening', actions: 'learn' },
           REFUSE: { target: 'apart', actions: 'noteApart' },
           RETURNED: { actions: 'noteReturned' },
+          QUERY: { actions: 'answerQuery' },
+          RESOLUTION: { actions: 'resolve' },
           // The journal of an orchestrator that has been replaced, or its clients.
           PROPOSE: {},
           JOIN: {},
@@ -101,6 +103,8 @@ export function groupServer(protocol: CommitProtocol) {
           ],
           ACK: {},
           RETURNED: {},
+          QUERY: { actions: 'answerQuery' },
+          RESOLUTION: {},
           ADMIT: {},
           REFUSE: {},
         },

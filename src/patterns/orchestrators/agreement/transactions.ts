@@ -78,6 +78,18 @@ export function learned(known: Known, transactions: readonly Transaction[]): Kno
   return { ...known, log, doubt: null, latest: transactions.at(-1) ?? known.latest };
 }
 
+/** How a transaction has ended, if this orchestrator can tell. It cannot have committed without the vote of every member. */
+export function resolutionOf(
+  { log, doubt }: Known,
+  self: NodeId,
+  transaction: Transaction,
+): 'COMMIT' | 'ABORT' | undefined {
+  const committed = rowOf(log, String(transaction.place));
+  if (committed !== undefined) return keyOf(committed) === keyOf(transaction) ? 'COMMIT' : 'ABORT';
+  const isInDoubt = doubt !== null && keyOf(doubt) === keyOf(transaction);
+  return transaction.members.includes(self) && !isInDoubt ? 'ABORT' : undefined;
+}
+
 /** What the disk says after a crash. */
 export function knownFrom(records: readonly GroupRecord[]): Known {
   let known = nothingKnown;

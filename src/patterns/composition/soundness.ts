@@ -1,0 +1,109 @@
+/** Soundness of a workflow (van der Aalst 1997) as properties of a system, wherever the workflow runs. */
+import type { AnyStateMachine } from 'xstate';
+import {
+  alwaysPossible,
+  invariant,
+  type Property,
+  reachable,
+} from '../../model/system/property.ts';
+import {
+  type LiveProcess,
+  type ProcessView,
+  type View,
+  valueIncludes,
+} from '../../model/system/view.ts';
+import { hasEpochLeft, openWorkflows } from '../orchestrators/distributed-progress.ts';
+import { acceptedAt, isCentralEngine, liveProcesses } from '../orchestrators/progress.ts';
+import { entriesOf } from '../services/table.ts';
+import { compile } from './compile.ts';
+import type { Composition } from './plan.ts';
+
+/**
+ * The family of an instance of this workflow, as its own node calls it: `flow` or `each-1`. An orchestrator calls them `order`
+ * and `order-each-1`, and those of later releases `order@2` and `order@2-each-1`.
+ */
+function familyIn(id: string, { address }: LiveProcess): string | undefined {
+  const [node, family = '', instance] = address.split('/');
+  if (instance === undefined) return undefined;
+  if (node === id && (family === 'flow' || family.startsWith('each-'))) return family;
+  if (!family.startsWith(id)) return undefined;
+  const own = /^(?:@\d+)?(?:-(each-.+))?$/.exec(family.slice(id.length));
+  return own === null ? undefined : (own[1] ?? 'flow');
+}
+
+const instancesOf = (view: View, id: string, isWanted: (family: string) => boolean) =>
+  liveProcesses(view).filter((process) => {
+    const family = familyIn(id, process);
+    return family !== undefined && 'key' in (process.context ?? {}) && isWanted(family);
+  });
+
+const isFlow = (family: string): boolean => family === 'flow';
+const keyOf = ({ context }: LiveProcess): string => (context as { readonly key: string }).key;
+
+/** An orchestrator has accepted a workflow when it is in the log, also if no process runs it. */
+function isAccepted(view: View, id: string): boolean {
+  const central = (view.all as readonly ProcessView[])
+    .filter(isCentralEngine)
+    .flatMap(({ address }) => entriesOf(acceptedAt(view, address)).map(([flow]) => flow));
+  return [...central, ...openWorkflows(view)].some((flow) => flow.startsWith(`${id}:`));
+}
+
+/**
+ * The soundness of the composition with this id, as properties of a system that has it as a service or as a workflow of any
+ * orchestrator. Every flow can still end as long as nothing is lost; nothing of a flow continues once it has ended; and each
+ * step is waited in, in some execution. A step that takes no time is not checked.
+ */
+export function soundness(id: string, composition: Composition): readonly Property<View>[] {
+  const { machine, families } = compile(composition, id);
+  const machines: readonly (readonly [string, AnyStateMachine])[] = [
+    ['flow', machine],
+    ...Object.entries(families).map(([name, part]) => [name, part.machine] as const),
+  ];
+  return [
+    alwaysPossible<View>(
+      `every ${id} ends`,
+      (view) => instancesOf(view, id, isFlow).length === 0 && !isAccepted(view, id),
+      {
+        description: 'Option to complete: from every state the end of all flows can be reached.',
+        from: hasEpochLeft,
+        claimedUnder: { faults: 'none' },
+      },
+    ),
+    invariant<View>(
+      `nothing goes on after its ${id}`,
+      (view) => {
+        const flows = instancesOf(view, id, isFlow);
+        return instancesOf(view, id, (family) => !isFlow(family)).every((item) =>
+          flows.some(
+            (flow) => flow.node === item.node && keyOf(item).startsWith(`${keyOf(flow)}:`),
+          ),
+        );
+      },
+      { description: 'Proper completion: when a flow has ended, none of its items is under way.' },
+    ),
+    ...machines.flatMap(([family, own]) =>
+      waitingStates(own).map((path) =>
+        reachable<View>(
+          `${id} waits in ${isFlow(family) ? '' : `${family} `}${path.join('.')}`,
+          (view) =>
+            instancesOf(view, id, (other) => other === family).some(({ value }) =>
+              valueIncludes(value, path),
+            ),
+          { description: 'No dead step.' },
+        ),
+      ),
+    ),
+  ];
+}
+
+/** The paths of the states in which a flow waits for a response, a delay or its items. */
+function waitingStates(machine: AnyStateMachine): readonly (readonly string[])[] {
+  const found: (readonly string[])[] = [];
+  const visit = (node: AnyStateMachine['root']): void => {
+    const isLeaf = Object.keys(node.states).length === 0;
+    if (isLeaf && node.type !== 'final' && node.transitions.size > 0) found.push(node.path);
+    for (const child of Object.values(node.states)) visit(child as AnyStateMachine['root']);
+  };
+  visit(machine.root);
+  return found;
+}

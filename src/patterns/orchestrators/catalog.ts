@@ -1,0 +1,98 @@
+/** The workflows of an orchestrator, compiled: their families, and what the engine must know of each. */
+import { type Address, send } from '../../model/machine/effects.ts';
+import type { Family } from '../../model/machine/process.ts';
+import { compile, familiesOf, familyOf } from '../composition/compile.ts';
+import { stepNameOf, stepNames } from '../composition/flow.ts';
+import { type Composition, isComposition, partsOf } from '../composition/plan.ts';
+import type { Directory } from '../composition/rules.ts';
+import type { Step } from './log.ts';
+
+/**
+ * A composition, or a machine with the contract of a compiled one: its input is a `FlowInput`, its output an `Outcome`, and it
+ * calls services and waits through the directory, under keys that begin with its own key and a colon.
+ */
+export type Workflow = Composition | ((directory: Directory) => Family);
+
+/** A workflow, or its releases, the first of which is in use until another is deployed. */
+export type Releases = Workflow | readonly Workflow[];
+
+/** A workflow requests a step. */
+export interface Ask extends Pick<Step, 'key' | 'service' | 'input' | 'law'> {
+  readonly type: 'ASK';
+}
+
+/** A workflow no longer waits for a step. */
+export interface GiveUp {
+  readonly type: 'GIVE_UP';
+  readonly key: string;
+}
+
+export interface Catalog {
+  readonly families: Readonly<Record<string, Family>>;
+  /** The releases that are compositions. */
+  readonly compositions: readonly Composition[];
+  /** Whether some workflow may wait, so that the engine needs a clock. */
+  readonly hasTimers: boolean;
+  has(workflow: string): boolean;
+  familyOf(workflow: string, release: number): string;
+  workflowOf(family: string): string;
+  /** Whether it has several releases, so that its log can be replayed by other code than wrote it. */
+  isVersioned(workflow: string): boolean;
+  /** Whether it has a `forEach`, whose items are processes of their own. */
+  hasItems(workflow: string): boolean;
+  /** Whether the release has the step with this key. */
+  hasStep(workflow: string, release: number, key: string): boolean;
+}
+
+/** All requests of workflows go to the engine of their node, timers too. */
+const throughEngine = (engine: Address): Directory => ({
+  call: (service, key, input) => {
+    const ask = { type: 'ASK', key, service } as const;
+    return send<Ask>(engine, input === undefined ? ask : { ...ask, input });
+  },
+  wait: (key, law) => send<Ask>(engine, { type: 'ASK', key, law }),
+  cancel: (_, key) => send<GiveUp>(engine, { type: 'GIVE_UP', key }),
+});
+
+const contains = (part: Composition, kind: Composition['kind']): boolean =>
+  part.kind === kind || partsOf(part).some((inner) => contains(inner, kind));
+
+function compiledRelease(workflow: string, release: Workflow, index: number, engine: Address) {
+  const family = index === 0 ? workflow : `${workflow}@${index + 1}`;
+  if (typeof release === 'function')
+    return { family, families: { [family]: release(throughEngine(engine)) }, hasTimers: true };
+  const compiled = compile(release, workflow, throughEngine(engine), `${family}-each`);
+  return {
+    family,
+    families: { [family]: familyOf(compiled), ...familiesOf(compiled) },
+    hasTimers: contains(release, 'wait'),
+    hasItems: contains(release, 'forEach'),
+    steps: stepNames(release),
+  };
+}
+
+export function catalogOf(workflows: Readonly<Record<string, Releases>>, engine: Address): Catalog {
+  const releases = new Map(
+    Object.entries(workflows).map(([workflow, given]) => {
+      const own = ([given].flat() as Workflow[]).map((release, index) =>
+        compiledRelease(workflow, release, index, engine),
+      );
+      return [workflow, own] as const;
+    }),
+  );
+  const all = [...releases].flatMap(([workflow, own]) => own.map((one) => ({ ...one, workflow })));
+  const releaseOf = (workflow: string, release: number) =>
+    releases.get(workflow)?.[release - 1] ?? releases.get(workflow)?.at(-1);
+  return {
+    families: Object.assign({}, ...all.map(({ families }) => families)),
+    compositions: Object.values(workflows).flat().filter(isComposition),
+    hasTimers: all.some(({ hasTimers }) => hasTimers),
+    has: (workflow) => releases.has(workflow),
+    familyOf: (workflow, release) => releaseOf(workflow, release)?.family ?? workflow,
+    workflowOf: (family) => all.find((one) => one.family === family)?.workflow ?? family,
+    isVersioned: (workflow) => (releases.get(workflow)?.length ?? 0) > 1,
+    hasItems: (workflow) => releases.get(workflow)?.some(({ hasItems }) => hasItems) === true,
+    hasStep: (workflow, release, key) =>
+      releaseOf(workflow, release)?.steps?.has(stepNameOf(key)) ?? true,
+  };
+}

@@ -1,0 +1,95 @@
+/** Whether the workflows of several orchestrators make progress, and which of them leads. */
+import type { Unfinished } from '../../model/machine/process.ts';
+import type { LiveProcess, ProcessView, View } from '../../model/system/view.ts';
+import { entriesOf } from '../services/table.ts';
+import type { GroupContext } from './agreement/group-rules.ts';
+import type { JournalContext } from './journal.ts';
+import { inWords, liveProcesses, unfinished } from './progress.ts';
+
+type Live<TContext> = Omit<LiveProcess, 'context'> & { readonly context: TContext };
+
+const isOrchestrator = (node: string): boolean => /^orchestrator\d+$/.test(node);
+
+/** The process with this name on each orchestrator that is up. */
+export const liveAt = <TContext>(view: View, name: string): readonly Live<TContext>[] =>
+  liveProcesses(view).filter(
+    ({ address, node }) => address === `${node}/${name}` && isOrchestrator(node),
+  ) as readonly Live<TContext>[];
+
+/** The journal of the node that leads in the newest epoch that any journal knows. */
+export function leadingJournal(view: View): Live<JournalContext> | undefined {
+  const all = liveAt<JournalContext>(view, 'journal');
+  const newest = Math.max(0, ...all.map(({ context }) => context.epoch));
+  return all.find(({ context }) => context.isActing && context.own === newest);
+}
+
+/** The workflows that are open, or requested while nobody leads. */
+export function openWorkflows(view: View): readonly string[] {
+  const leader = leadingJournal(view);
+  if (leader !== undefined) return entriesOf(leader.context.known.flows).map(([flow]) => flow);
+  const known = liveAt<JournalContext>(view, 'journal').flatMap(({ context }) => [
+    ...entriesOf(context.known.flows),
+    ...entriesOf(context.requests),
+  ]);
+  return [...new Set(known.map(([flow]) => flow))];
+}
+
+export function unfinishedAtGroup(view: View, coordination: string): Unfinished | undefined {
+  const open = openWorkflows(view);
+  if (open.length === 0) return undefined;
+  const waitsFor = missingQuorum(view, coordination);
+  if (waitsFor !== undefined) return { what: inWords(open), waitsFor };
+  const leader = leadingJournal(view);
+  if (leader === undefined) return { what: `${inWords(open)}, and no orchestrator leads` };
+  return unfinished(view, leader.node, leader.context.known.flows);
+}
+
+/** Why the orchestrators cannot commit an event; undefined if enough of them are up, connected and not disturbed by others. */
+export function missingQuorum(view: View, coordination: string): string | undefined {
+  if (connectedGroup(view, coordination) !== undefined) return undefined;
+  if (coordination === '2pc')
+    return 'an orchestrator is down or cut off, and two-phase commit needs all of them';
+  return coordination === '3pc'
+    ? 'an orchestrator is down or cut off, and after a total failure three-phase commit needs all of them'
+    : 'no majority of the orchestrators is up and hears each other';
+}
+
+/** The orchestrators that are enough to continue. */
+export function connectedGroup(view: View, coordination: string): readonly string[] | undefined {
+  const nodes = (view.all as readonly ProcessView[]).map(({ node }) => node);
+  const all = [...new Set(nodes)].filter(isOrchestrator);
+  const up = all.filter((node) => view.isUp(node));
+  const reaches = (from: string, to: string) => from === to || view.isConnected(from, to);
+  const needsAll = coordination === '2pc' || (coordination === '3pc' && hasFailedTotally(view));
+  const majority = coordination === '3pc' ? 1 : Math.floor(all.length / 2) + 1;
+  return up
+    .map((one) => up.filter((other) => reaches(one, other) || reaches(other, one)))
+    .find(
+      (group) =>
+        group.length >= (needsAll ? all.length : majority) &&
+        group.every((one) => group.every((other) => reaches(one, other))),
+    );
+}
+
+/** Every orchestrator that is up has been away, so none knows whether its log is the longest. */
+const hasFailedTotally = (view: View): boolean =>
+  liveAt<GroupContext>(view, 'server').every(
+    ({ context: { isBack, members, self } }) => isBack || !members.includes(self),
+  );
+
+/** How far the servers of the protocols have come, and the bound that a check has set. */
+interface Terms extends Partial<Pick<GroupContext, 'known' | 'epochs'>> {
+  readonly term?: number;
+  readonly lastTerm?: number;
+  readonly maxBal?: number;
+  readonly ballots?: number;
+}
+
+/** False where a check's own bound lets nobody lead any more. */
+export function hasEpochLeft(view: View): boolean {
+  return liveAt<Terms>(view, 'server').every(({ context }) => {
+    const { term, maxBal, known, lastTerm, ballots, epochs } = context;
+    const reached = Math.max(term ?? maxBal ?? 0, known?.epoch ?? 0, known?.latest?.attempt ?? 0);
+    return reached < (lastTerm ?? ballots ?? epochs ?? Number.POSITIVE_INFINITY);
+  });
+}

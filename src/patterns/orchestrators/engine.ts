@@ -1,0 +1,336 @@
+/**
+ * The workflow engine (durable execution). It logs each event before it delivers it to the workflow. After a crash it starts
+ * the unfinished workflows again and replays their events in the order of the log, so that they decide as they did. Then it
+ * repeats the requests that have no response, under the same idempotency keys. Its address is `desk`, as that of a service.
+ */
+import { enqueueActions, setup } from 'xstate';
+import {
+  type Finished,
+  mark,
+  type Received,
+  replaceRecords,
+  send,
+  stop,
+} from '../../model/machine/effects.ts';
+import { answerOf } from '../composition/desk.ts';
+import { instanceName, keyOfInstance, type Outcome } from '../composition/flow.ts';
+import {
+  attemptOf,
+  type Call,
+  type Cancel,
+  type Probe,
+  type ServiceMessage,
+} from '../services/messages.ts';
+import { entriesOf, hasRow, rowOf } from '../services/table.ts';
+import type { Ask, GiveUp } from './catalog.ts';
+import { compacted, snapshotOf } from './compaction.ts';
+import {
+  type Deferred,
+  type EngineEffect,
+  type EngineInput,
+  type EventLog,
+  type Logged,
+  type OrchestratorContext,
+  Transaction,
+} from './event-log.ts';
+import {
+  flowKey,
+  flowOf,
+  nothingKnown,
+  outcomeOf,
+  type Recovered,
+  type Step,
+  withRecord,
+} from './log.ts';
+import {
+  type CancelWorkflow,
+  cancelWorkflow,
+  commandStep,
+  type Deploy,
+  deploy,
+  listWorkflows,
+  type OperatorAct,
+  type RetryStep,
+  type SkipStep,
+} from './operators.ts';
+import { policyStepFamily } from './policies.ts';
+import { isReplaying, nextMove } from './replay.ts';
+import type { StepOutput } from './step.ts';
+import { type EngineSetup, stepInstance } from './steps.ts';
+import { inOrder, workflowRuns } from './workflow-runs.ts';
+
+/** Another orchestrator has taken over: this one drops its workflows, and tells no service. */
+export interface Retire {
+  readonly type: 'RETIRE';
+}
+
+/** An engine on standby passes a request to the journal, which keeps it until some orchestrator has logged it. */
+export interface Defer {
+  readonly type: 'DEFER';
+  readonly request: Received<Call | Cancel>;
+}
+
+interface Replay {
+  readonly type: 'REPLAY';
+  readonly flow: string;
+}
+
+type Events =
+  | Received<ServiceMessage | Ask | GiveUp>
+  | Deploy
+  | OperatorAct
+  | Finished
+  | Logged
+  | Replay
+  | Retire
+  | { readonly type: 'COMPACTED' | 'FORGET' };
+
+const calledFlow = (event: Events): string => {
+  const { service, key } = event as Received<Call>;
+  return flowKey(service, key);
+};
+
+const withoutClock = <E extends object>(event: E): E => {
+  const { now: _, ...rest } = event as E & { readonly now?: number };
+  return rest as E;
+};
+
+const stepOf = (event: Received<Ask>): Step => {
+  const { type: _, from: by, ...requested } = withoutClock(event);
+  return { ...requested, by };
+};
+
+const isAnyKnown = ({ outcomes, older }: Recovered): boolean => outcomes.size + older.size > 0;
+const forgetLater = [{ type: 'FORGET' }, { delay: 'memory' }] as const;
+
+export function engineMachine(engine: EngineSetup, log: EventLog) {
+  const { catalog, isForgetful } = engine;
+  type Runs = ReturnType<typeof workflowRuns>;
+  /** An action that runs as one transaction. */
+  const action = <E>(body: (event: E, runs: Runs, transaction: Transaction) => void) =>
+    enqueueActions<OrchestratorContext, Events, undefined>(({ context, event, enqueue }) => {
+      const transaction = new Transaction(log, context, (event as Deferred).now);
+      body(event as E, workflowRuns(engine, transaction), transaction);
+      for (const effect of transaction.effects) enqueue.emit(effect as never);
+      if (transaction.context !== context) enqueue.assign(transaction.context);
+      if (isForgetful && !isAnyKnown(context) && isAnyKnown(transaction.context))
+        enqueue.raise(...(forgetLater as unknown as [never]));
+      for (const flow of transaction.toReplay) {
+        enqueue.cancel(`replay ${flow}`);
+        enqueue.raise({ type: 'REPLAY', flow }, { id: `replay ${flow}`, delay: 'replay' as never });
+      }
+    }) as never;
+  const deferring = { actions: 'passToJournal' } as const;
+
+  return setup({
+    types: {
+      context: {} as OrchestratorContext,
+      input: {} as EngineInput,
+      events: {} as Events,
+      emitted: {} as EngineEffect,
+    },
+    guards: {
+      isStandby: ({ context }) => context.isStandby === true,
+      isKnown: ({ context, event }) => outcomeOf(context, calledFlow(event)) !== undefined,
+      isUnderWay: ({ context, event }) => hasRow(context.flows, calledFlow(event)),
+      /** The step that has called a child workflow has another address in each epoch. */
+      isItsCaller: ({ context, event }) => {
+        const caller = rowOf(context.flows, calledFlow(event))?.from;
+        const { from } = event as Received<Cancel>;
+        if (caller === undefined) return false;
+        return caller === from || (engine.isOwnStep(caller) && engine.isOwnStep(from));
+      },
+      isOpen: ({ context, event }) => {
+        const { workflow, key } = event as CancelWorkflow;
+        return hasRow(context.flows, flowKey(workflow, key));
+      },
+      isStepOfOpen: ({ context, event }) =>
+        flowOf(context.flows, (event as SkipStep).step) !== undefined,
+      isLogLong: ({ context }) => context.log !== undefined && context.log.left <= 0,
+      isStep: ({ event }) => ['step', policyStepFamily].includes((event as Finished).family),
+      hasFlows: ({ context }) => context.flows.size > 0,
+      canPlay: ({ context: { flows, release } }) =>
+        entriesOf(flows).some(([, at]) => 'deliver' in nextMove(at, release, catalog)),
+    },
+    actions: {
+      answerAgain: action<Received<Call>>((call, _, transaction) => {
+        const outcome = outcomeOf(transaction.context, calledFlow(call)) as Outcome;
+        transaction.emit(send(call.from, answerOf(call.key, outcome)));
+      }),
+      answerProbe: action<Received<Probe>>(({ key, from, attempt }, _, transaction) =>
+        transaction.emit(
+          send(from, { type: 'reply', key, output: null, ...attemptOf({ attempt }) }),
+        ),
+      ),
+      logStart: action<Received<Call>>((call, runs) => runs.accept(call)),
+      logCancel: action<Received<Cancel>>((cancel, _, transaction) =>
+        transaction.forceEvent(calledFlow(cancel), { type: 'CANCEL' }),
+      ),
+      logAnswer: action<Finished>(({ output }, _, transaction) => {
+        if (output === null) return;
+        const { by, heard, isSkipped } = output as StepOutput;
+        const flow = flowOf(transaction.context.flows, heard.key as string);
+        if (flow !== undefined)
+          transaction.forceEvent(flow, heard, { by, ...(isSkipped && { isAct: true }) });
+      }),
+      goOn: action<Logged>((logged, runs) => runs.apply(logged, false)),
+      ask: action<Received<Ask>>((ask, runs) => runs.request(stepOf(ask))),
+      giveUp: action<GiveUp>(({ key }, runs) => runs.giveUp(key, false)),
+      end: action<Finished>(({ family, key, output }, runs) =>
+        runs.finish(flowKey(catalog.workflowOf(family), keyOfInstance(key)), output as Outcome),
+      ),
+
+      logRelease: action<Deploy>((command, _, transaction) => deploy(transaction, command)),
+      logStop: action<CancelWorkflow>((command, _, transaction) =>
+        cancelWorkflow(transaction, command),
+      ),
+      passToStep: action<RetryStep | SkipStep>((command, _, transaction) =>
+        commandStep(engine, transaction, command),
+      ),
+      list: action((_, __, transaction) => listWorkflows(transaction)),
+      noteAct: action((_, __, transaction) => transaction.acknowledge()),
+
+      /** Outcomes are forgotten all at once, and each has been known for the whole time before. */
+      forget: action((_, __, transaction) => {
+        transaction.note({ record: 'forgotten' });
+        transaction.assign(withRecord(transaction.context, { record: 'forgotten' }));
+      }),
+      forgetLater: enqueueActions(({ context, enqueue }) => {
+        if (isForgetful && isAnyKnown(context)) enqueue.raise(...forgetLater);
+      }),
+      compact: enqueueActions(({ context, enqueue }) => {
+        if (context.log === undefined) return;
+        enqueue.emit(replaceRecords(snapshotOf(context.log), 'COMPACTED'));
+        enqueue.assign({ log: compacted(context.log) });
+      }),
+      noteCompaction: action((_, __, transaction) => transaction.emit(mark('compacted'))),
+
+      noteRecovery: action((_, __, transaction) =>
+        transaction.emit(mark('recovering', { flows: transaction.context.flows.size })),
+      ),
+      startAgain: action((_, runs) => runs.restart()),
+      hold: action<Received<Ask>>((ask, runs) => runs.hold(stepOf(ask))),
+      holdGivenUp: action<GiveUp>(({ key }, runs) => runs.giveUp(key, true)),
+      holdLogged: action<Logged>((logged, runs) => runs.apply(logged, true)),
+      /** Each workflow receives its next logged event; workflows do not depend on each other. */
+      playBack: action((_, runs, { context }) => {
+        for (const [flow, at] of inOrder(context.flows)) runs.replayNext(flow, at);
+      }),
+      askForHeld: action((_, runs, transaction) => {
+        runs.resume(inOrder(transaction.context.flows), true);
+        transaction.emit(mark('recovered'));
+      }),
+      /** One step of a replay after the recovery: behind a step that a release has inserted. */
+      catchUp: action<Replay>(({ flow }, runs, transaction) => {
+        const at = rowOf(transaction.context.flows, flow);
+        if (at === undefined) return;
+        if (!runs.replayNext(flow, at)) runs.resume([[flow, at]], false);
+        else if (isReplaying(rowOf(transaction.context.flows, flow) ?? at))
+          transaction.toReplay.add(flow);
+      }),
+      defer: action<Deferred>((command, _, transaction) => {
+        const { deferred = [] } = transaction.context;
+        transaction.assign({ deferred: [...deferred, withoutClock(command)] });
+      }),
+      handleDeferred: enqueueActions(({ context: { deferred = [] }, enqueue }) => {
+        for (const message of deferred) enqueue.raise(message as Events);
+        if (deferred.length > 0) enqueue.assign({ deferred: [] });
+      }),
+
+      passToJournal: action<Defer['request']>((request, _, transaction) => {
+        if (!engine.isOwnStep(request.from))
+          transaction.emit(
+            send<Defer>('journal', { type: 'DEFER', request: withoutClock(request) }),
+          );
+      }),
+      /** Cancelled, they give up their steps, and the last of them is gone in the same run of the node. */
+      cancelFlows: action((_, runs, transaction) => {
+        for (const [, at] of inOrder(transaction.context.flows)) {
+          transaction.emit(send(runs.addressOf(at), { type: 'CANCEL', isMoved: true }));
+          if (engine.isOwnStep(at.from)) continue;
+          // Its start may never be committed.
+          const { workflow: service, key, input, from } = at;
+          const request = { type: 'call', service, key, input, from } as const;
+          transaction.emit(send<Defer>('journal', { type: 'DEFER', request }));
+        }
+        transaction.assign({ ...nothingKnown, writing: [] });
+      }),
+      dropStep: action<GiveUp>(({ key }, _, transaction) => {
+        transaction.emit(stop('step', stepInstance(key, transaction.context.epoch)));
+        if (engine.policies.isInUse)
+          transaction.emit(send(`${policyStepFamily}/${instanceName(key)}`, { type: 'RETIRE' }));
+      }),
+    },
+    delays: { replay: 0, memory: 0 },
+  }).createMachine({
+    id: 'orchestrator-desk',
+    context: ({ input }) => ({ ...input, writing: [] }),
+    initial: 'starting',
+    entry: 'forgetLater',
+    always: { guard: 'isLogLong', actions: 'compact' },
+    on: {
+      call: [
+        { guard: 'isKnown', actions: 'answerAgain' },
+        { guard: 'isUnderWay' },
+        { actions: 'logStart' },
+      ],
+      FINISHED: [{ guard: 'isStep', actions: 'logAnswer' }, { actions: 'end' }],
+      cancel: { guard: 'isItsCaller', actions: 'logCancel' },
+      probe: { actions: 'answerProbe' },
+      DEPLOY: { actions: 'logRelease' },
+      CANCEL_WORKFLOW: { guard: 'isOpen', actions: 'logStop' },
+      RETRY_STEP: { actions: ['passToStep', 'noteAct'] },
+      SKIP_STEP: { actions: 'passToStep' },
+      LIST_WORKFLOWS: { actions: ['list', 'noteAct'] },
+      RETIRE: '.retired',
+      FORGET: { actions: ['forget', 'forgetLater'] },
+      COMPACTED: { actions: 'noteCompaction' },
+    },
+    states: {
+      starting: {
+        always: [
+          { guard: 'isStandby', target: 'retired' },
+          { guard: 'hasFlows', target: 'recovering', actions: ['noteRecovery', 'startAgain'] },
+          { target: 'open' },
+        ],
+      },
+      recovering: {
+        on: {
+          ASK: { actions: 'hold' },
+          GIVE_UP: { actions: 'holdGivenUp' },
+          LOGGED: { actions: 'holdLogged' },
+          // Every request without a response is repeated when the recovery ends.
+          RETRY_STEP: { actions: 'noteAct' },
+          SKIP_STEP: { guard: 'isStepOfOpen', actions: 'defer' },
+        },
+        after: {
+          replay: [
+            { guard: 'canPlay', target: 'recovering', reenter: true, actions: 'playBack' },
+            { target: 'open', actions: 'askForHeld' },
+          ],
+        },
+      },
+      open: {
+        entry: 'handleDeferred',
+        on: {
+          ASK: { actions: 'ask' },
+          GIVE_UP: { actions: 'giveUp' },
+          LOGGED: { actions: 'goOn' },
+          REPLAY: { actions: 'catchUp' },
+        },
+      },
+      retired: {
+        entry: 'cancelFlows',
+        on: {
+          call: deferring,
+          cancel: deferring,
+          GIVE_UP: { actions: 'dropStep' },
+          probe: {},
+          FINISHED: {},
+          RETIRE: {},
+          FORGET: {},
+        },
+      },
+    },
+  });
+}

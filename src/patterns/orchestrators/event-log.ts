@@ -1,0 +1,132 @@
+/**
+ * The engine's write-ahead log. The engine appends a record, and acts on it only when the log reports it as durable. The
+ * central orchestrator writes to its own disk; several orchestrators append to a replicated log.
+ */
+import { type Effect, type Message, mark, write } from '../../model/machine/effects.ts';
+import { type LogRecord, type OwnLog, withLogged } from './compaction.ts';
+import type { FlowRecord, Heard, Recovered } from './log.ts';
+
+/** A record is durable: this one, or else the oldest pending one. */
+export interface Logged {
+  readonly type: 'LOGGED';
+  readonly record?: FlowRecord;
+}
+
+/** Where the records go. */
+export interface EventLog {
+  /** The engine receives {@link Logged} when the record is durable. */
+  force(record: FlowRecord): Effect<Message, FlowRecord>;
+  /** For a record that follows from others, so that nothing waits for it. */
+  note(record: FlowRecord): Effect<Message, FlowRecord>;
+  /** Tells an operator that a command has taken effect. */
+  readonly acknowledge: Effect<Message, FlowRecord>;
+}
+
+export const localDisk: EventLog = {
+  force: (record) => write(record, 'forced', 'LOGGED'),
+  note: (record) => write(record, 'unforced'),
+  acknowledge: mark('returned'),
+};
+
+/** A forced record that is not durable yet. With only `flow`, it is the start of that workflow; without, a deployment. */
+export interface PendingWrite {
+  readonly flow?: string;
+  readonly heard?: Heard;
+  /** The process that waits for the response. */
+  readonly by?: string;
+  readonly kind?: 'timer' | 'decided';
+  /** An operator waits for it. */
+  readonly isAct?: true;
+}
+
+/** A message that the engine handles when it is ready, with its original sender. */
+export type Deferred = Message & { readonly from?: string; readonly now?: number };
+
+export interface EngineInput extends Recovered {
+  /** The log of a central orchestrator, which compacts it. The journals keep a replicated one. */
+  readonly log?: OwnLog;
+  readonly deferred?: readonly Deferred[];
+  /** Another orchestrator leads, or none does yet. */
+  readonly isStandby?: true;
+}
+
+export interface OrchestratorContext extends EngineInput {
+  /** The oldest first. */
+  readonly writing: readonly PendingWrite[];
+}
+
+export type EngineEffect = Effect<Message, LogRecord>;
+
+/**
+ * One action of the engine: its context so far, and its effects. Unlike XState's `enqueue`, it shows earlier changes to the
+ * code that follows, so that helpers can be combined.
+ */
+export class Transaction {
+  context: OrchestratorContext;
+  readonly effects: EngineEffect[] = [];
+  /** The workflows whose replay continues after the delay `replay`. */
+  readonly toReplay = new Set<string>();
+  /** The node's clock, in runs of workflows that have timers. */
+  readonly nowMs: number | undefined;
+  readonly #log: EventLog;
+
+  constructor(log: EventLog, context: OrchestratorContext, nowMs: number | undefined) {
+    this.#log = log;
+    this.context = context;
+    this.nowMs = nowMs;
+  }
+
+  emit(effect: EngineEffect): void {
+    this.effects.push(effect);
+  }
+
+  assign(changes: Partial<OrchestratorContext>): void {
+    this.context = { ...this.context, ...changes };
+  }
+
+  acknowledge(): void {
+    this.emit(this.#log.acknowledge);
+  }
+
+  force(record: FlowRecord, pending: PendingWrite): void {
+    this.emit(this.#log.force(record));
+    this.assign({ writing: [...this.context.writing, pending] });
+    this.#count(record);
+  }
+
+  note(record: FlowRecord): void {
+    this.emit(this.#log.note(record));
+    this.#count(record);
+  }
+
+  /** Logs an event of a workflow with the time and the release, which a replay needs. */
+  forceEvent(flow: string, event: Heard, pending: Pick<PendingWrite, 'by' | 'isAct'> = {}): void {
+    const { release } = this.context;
+    const heard = { ...event, ...this.timestamp, ...(release > 1 && { release }) };
+    this.force({ record: 'heard', flow, heard }, { flow, heard, ...pending });
+  }
+
+  get timestamp(): { readonly atMs?: number } {
+    return this.nowMs === undefined ? {} : { atMs: this.nowMs };
+  }
+
+  /** Removes the write that has become durable. A replicated log also reports records that nothing waits for. */
+  takeDurable({ record }: Logged): PendingWrite | undefined {
+    const { writing } = this.context;
+    const index = record === undefined ? 0 : writing.findIndex((one) => isWriteOf(record, one));
+    if (index >= 0) this.assign({ writing: writing.toSpliced(index, 1) });
+    return writing[index];
+  }
+
+  #count(record: FlowRecord): void {
+    const { log } = this.context;
+    if (log !== undefined) this.assign({ log: withLogged(log, record) });
+  }
+}
+
+function isWriteOf(record: FlowRecord, { flow, heard, kind }: PendingWrite): boolean {
+  if (!('flow' in record) || record.flow !== flow) return false;
+  if (record.record === 'heard')
+    return heard?.type === record.heard.type && heard.key === record.heard.key;
+  return heard === undefined && record.record === (kind ?? 'started');
+}

@@ -1,0 +1,68 @@
+/**
+ * Definite failure or unknown outcome. A step has definitely failed if no request of it has had an effect or can still have
+ * one. Otherwise it fails with `timeout` or `outcome-unknown`, and the workflow must compensate as if it had succeeded.
+ */
+import { ownErrors } from '../composition/plan.ts';
+import type { FallbackOptions } from '../resilience/fallback-machine.ts';
+import { includesError } from '../resilience/legal.ts';
+import { isOfCallee, type Policy } from '../resilience/policy.ts';
+import type { FullRetryOptions } from '../resilience/retry-machine.ts';
+import type { Failure } from '../services/messages.ts';
+
+const transient: readonly string[] = [
+  'full',
+  'unavailable',
+  'waited',
+  'shed',
+  'cancelled',
+  'error',
+] satisfies readonly Failure[];
+
+/** What is known of the requests of a step that has failed. */
+export interface Requests {
+  readonly policies: readonly Policy[];
+  /** One has had no response, or a successful one that came too late. */
+  readonly isAnyOpen: boolean;
+  /** An orchestrator that has crashed may have sent some. */
+  readonly isResumed: boolean;
+  /** One may have arrived twice at a service that does not recognize its key. */
+  readonly isAnyDuplicated: boolean;
+}
+
+/** The error that the workflow gets. */
+export function reportedError(error: string, requests: Requests): string {
+  return error === 'timeout' || isDefinite(error, requests) ? error : ownErrors.outcomeUnknown;
+}
+
+function isDefinite(error: string, requests: Requests): boolean {
+  const { policies, isAnyOpen, isResumed, isAnyDuplicated } = requests;
+  // The service rejects this input, and so every request with it.
+  const isRejectedInput = isOfCallee(error) && !transient.includes(error);
+  if (isRejectedInput && !policies.some(callsOtherServices)) return true;
+  if (isAnyOpen || isAnyDuplicated) return false;
+  if (!isResumed) return true;
+  return isOfCallee(error) && policies.every((one) => repeatsItsAttempts(one, error, policies));
+}
+
+const callsOtherServices = ({ kind, options }: Policy): boolean =>
+  kind === 'failover' ||
+  (kind === 'fallback' && (options as FallbackOptions).give.kind === 'service');
+
+/** A retry whose attempts depend only on the responses. */
+export function isPlainRetry({ kind, options }: Policy): boolean {
+  const { totalTime, budget, onRejection } = options as FullRetryOptions;
+  return kind === 'retry' && totalTime === undefined && budget === undefined && !onRejection;
+}
+
+/**
+ * Whether the policy, after a crash, has made every attempt again that it may have made before. Services remember the failure
+ * of each attempt, so then none is open.
+ */
+function repeatsItsAttempts(policy: Policy, error: string, all: readonly Policy[]): boolean {
+  if (policy.kind === 'retry') {
+    const isExhausted = includesError((policy.options as FullRetryOptions).on, error);
+    return isPlainRetry(policy) && (isExhausted || all.every(({ kind }) => kind !== 'timeout'));
+  }
+  const local = ['circuit-breaker', 'bulkhead', 'rate-limit', 'timeout', 'fallback'];
+  return local.includes(policy.kind) && !callsOtherServices(policy);
+}

@@ -1,0 +1,132 @@
+/**
+ * Resilience policies around the steps of workflows. They are processes of the orchestrator's node, between a step and its
+ * requests, so they are the same under every orchestrator. Their state is in memory.
+ */
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import type { Family, Process } from '../../model/machine/process.ts';
+import { instanceName, stepNameOf } from '../composition/flow.ts';
+import { type Composition, partsOf, type Task } from '../composition/plan.ts';
+import type { Directory } from '../composition/rules.ts';
+import { stacked } from '../resilience/caller.ts';
+import type { Policy } from '../resilience/policy.ts';
+import type { Catalog } from './catalog.ts';
+import { isPlainRetry } from './failures.ts';
+
+/**
+ * A list, the outermost policy first, of which every service gets its own instances. Or lists by the id of a service or of a
+ * task (`withId`); that of the task takes precedence.
+ */
+export type Policies = readonly Policy[] | Readonly<Record<string, readonly Policy[]>>;
+
+export const policyStepFamily = 'policy-step';
+
+export interface PolicyStack {
+  readonly policies: readonly Policy[];
+  /** The process of the outermost policy. */
+  readonly top: string;
+}
+
+export interface StepPolicies {
+  readonly isInUse: boolean;
+  readonly processes: Readonly<Record<string, Process>>;
+  readonly families: Readonly<Record<string, Family>>;
+  stackOf(service: string, key: string): PolicyStack | undefined;
+}
+
+type Called = Task & { readonly id?: string; readonly isInAtomic: boolean };
+
+function tasksOf(part: Composition, isInAtomic = false): readonly Called[] {
+  if (part.kind === 'task') return [{ ...part, isInAtomic }];
+  const isAtomic = isInAtomic || (part.kind === 'sequence' && part.spans !== undefined);
+  return partsOf(part).flatMap((inner) => tasksOf(inner, isAtomic));
+}
+
+/** Throws a {@link UserMistake} for policies that would have no effect, or would break an atomic step. */
+export function stepPolicies(
+  given: Policies | undefined,
+  catalog: Catalog,
+  directory: Directory,
+): StepPolicies {
+  const tasks = catalog.compositions.flatMap((one) => tasksOf(one));
+  const calls = tasks.filter(({ service }) => !catalog.has(service));
+  const lists = listsOf(given, calls);
+  const names = [...new Set(calls.flatMap(({ service, id }) => [service, id ?? service]))];
+  const stacks = new Map<string, PolicyStack>();
+  const processes: Record<string, Process> = {};
+  const families: Record<string, Family> = {};
+  for (const [name, policies] of lists) {
+    if (!names.includes(name)) throw unknownTarget(name, names, tasks);
+    if (!Array.isArray(policies))
+      throw new UserMistake(
+        `the policies of ${name} must be a list, such as { ${name}: [retry({ attempts: 3 })] }`,
+      );
+    const parts = stacked(policies, {
+      prefix: `${name}-`,
+      addressOf: ({ type, service, key }) =>
+        type === 'probe' ? directory.cancel(service, key).to : stepAddress(key),
+      effects: (service) => {
+        if (catalog.has(service))
+          throw new UserMistake(
+            `a policy of ${name} calls the workflow ${service}; name a service`,
+          );
+        directory.cancel(service, '');
+        return directory.effects?.(service) ?? 'none';
+      },
+    });
+    stacks.set(name, { policies, top: parts.names[0] ?? '' });
+    Object.assign(processes, parts.processes);
+    Object.assign(families, parts.families);
+  }
+  const stackFor = (service: string, id: string | undefined): PolicyStack | undefined => {
+    const isOwn = calls.some((one) => one.id === id && one.service === service);
+    const stack = (isOwn ? stacks.get(id ?? '') : undefined) ?? stacks.get(service);
+    return stack?.policies.length === 0 ? undefined : stack;
+  };
+  for (const { service, id } of calls.filter(({ isInAtomic }) => isInAtomic))
+    validateAtomic(service, stackFor(service, id));
+  return {
+    isInUse: Object.keys(processes).length > 0,
+    processes,
+    families,
+    stackOf: (service, key) =>
+      stacks.size === 0 ? undefined : stackFor(service, stepNameOf(key).split('.').at(-1)),
+  };
+}
+
+const stepAddress = (key: string): string => `${policyStepFamily}/${instanceName(key)}`;
+
+function listsOf(given: Policies | undefined, calls: readonly Called[]) {
+  if (given === undefined) return [];
+  if (
+    typeof given !== 'object' ||
+    given === null ||
+    typeof (given as unknown as Policy).parts === 'function'
+  )
+    throw new UserMistake(
+      'policies must be a list, such as [retry()], or lists by service or step, such as { payments: [retry()] }',
+    );
+  if (!Array.isArray(given)) return Object.entries(given as Exclude<Policies, readonly Policy[]>);
+  const services = [...new Set(calls.map(({ service }) => service))];
+  if (services.length === 0 && given.length > 0)
+    throw new UserMistake('policies were given, but no composition calls a service; remove them');
+  return services.map((service) => [service, given as readonly Policy[]] as const);
+}
+
+function unknownTarget(name: string, names: readonly string[], tasks: readonly Called[]): Error {
+  if (tasks.some(({ service, id }) => service === name || id === name))
+    return new UserMistake(
+      `policies name ${JSON.stringify(name)}, which calls a workflow; put them on the services that it calls, and limit its time with race(task(...), wait(...))`,
+    );
+  return new UserMistake(
+    `policies name ${JSON.stringify(name)}, which is neither a service that a workflow calls nor the id of a task${suggestion(name, names)}`,
+  );
+}
+
+/** An atomic step decides by the responses of its services, so none may be invented, redirected or left unknown. */
+function validateAtomic(service: string, stack: PolicyStack | undefined): void {
+  const other = stack?.policies.find((policy) => !isPlainRetry(policy));
+  if (other !== undefined)
+    throw new UserMistake(
+      `an atomic step calls ${service}, which has the policy ${other.kind}; such a call needs a definite response, so it can only have a retry without totalTime, budget or onRejection. Limit its time with the option "within" of atomic, and give policies by service: { policies: { payments: [...] } }`,
+    );
+}

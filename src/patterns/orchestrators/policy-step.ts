@@ -1,0 +1,155 @@
+/**
+ * A step with policies. It is both ends of their stack: it calls the outermost policy, and sends the attempts that come out of
+ * the innermost one. So it can repeat lost requests, add the fencing token, and tell whether a failure is definite.
+ */
+import { assign, emit, enqueueActions, not, setup } from 'xstate';
+import { type Effect, mark, type Received, send } from '../../model/machine/effects.ts';
+import type { Directory } from '../composition/rules.ts';
+import { type Asked, asked, callOf, cancelOf } from '../resilience/policy.ts';
+import type { Call, Cancel, Failed, Reply, ServiceMessage } from '../services/messages.ts';
+import { reportedError } from './failures.ts';
+import type { Step } from './log.ts';
+import type { PolicyStack, StepPolicies } from './policies.ts';
+import {
+  type StepCommand,
+  type StepContext,
+  type StepOutput,
+  skipped,
+  stepOutput,
+} from './step.ts';
+
+/** A request that has not failed. */
+interface Attempt extends Asked {
+  /** It has succeeded, or its policy no longer waits for it. */
+  readonly isClosed?: true;
+}
+
+export interface PolicyStepContext extends StepContext {
+  readonly attempts: readonly Attempt[];
+}
+
+type Response = Received<Reply | Failed>;
+
+export function policyStepMachine(services: Directory, { stackOf }: StepPolicies) {
+  const stack = ({ service = '', key }: Step) => stackOf(service, key) as PolicyStack;
+  const toService = ({ epoch }: Step, message: Call | Cancel) =>
+    send(services.cancel(message.service, message.key).to, {
+      ...message,
+      ...(message.type === 'call' && { final: true }),
+      ...(epoch !== undefined && { epoch }),
+    });
+  const open = ({ attempts }: PolicyStepContext) => attempts.filter(({ isClosed }) => !isClosed);
+  const attemptOf = ({ attempts }: PolicyStepContext, event: unknown) =>
+    attempts.find(({ attempt }) => attempt === (event as Response).attempt);
+  const closed = ({ attempts }: PolicyStepContext, own: Attempt | undefined) =>
+    attempts.map((one): Attempt => (one === own ? { ...one, isClosed: true } : one));
+  const executesDuplicates = (service = '') => services.effects?.(service) === 'every';
+  const responding = [
+    { guard: 'isResult', target: '.over', actions: ['keepResult', 'cancelAttempts'] },
+    { actions: 'passUp' },
+  ] as const;
+
+  return setup({
+    types: {
+      context: {} as PolicyStepContext,
+      input: {} as Step,
+      events: {} as Received<ServiceMessage | StepCommand | { readonly type: 'RETIRE' }>,
+      emitted: {} as Effect,
+      output: {} as StepOutput | null,
+    },
+    guards: {
+      isTakenBack: ({ context }) => context.isTakenBack === true,
+      hasOpenAttempts: ({ context }) => open(context).length > 0,
+      isResult: ({ context, event }) => event.from.endsWith(`/${stack(context).top}`),
+    },
+    actions: {
+      callPolicies: emit(({ context }) => {
+        const { service = '', key, input } = context;
+        return send(stack(context).top, callOf({ service, key, input, from: '' }));
+      }),
+      cancelPolicies: emit(({ context }) => {
+        const { service = '', key } = context;
+        return send<Cancel>(stack(context).top, { type: 'cancel', service, key });
+      }),
+      sendAttempt: enqueueActions(({ context, event, enqueue }) => {
+        const attempt = asked(event as Received<Call>);
+        enqueue.assign({ attempts: [...context.attempts, attempt] });
+        enqueue.emit(toService(context, callOf(attempt)));
+      }),
+      repeatAttempts: enqueueActions(({ context, enqueue }) => {
+        for (const attempt of open(context)) {
+          const { service, key } = attempt;
+          enqueue.emit(mark('asked-again', { service, key }));
+          enqueue.emit(toService(context, callOf(attempt)));
+          if (executesDuplicates(service)) enqueue.assign({ isRepeated: true });
+        }
+      }),
+      cancelAttempt: enqueueActions(({ context, event, enqueue }) => {
+        const attempt = attemptOf(context, event);
+        if (attempt === undefined) return;
+        const isAwaited = (event as Cancel).answered === true;
+        enqueue.emit(toService(context, cancelOf(attempt, isAwaited)));
+        if (!isAwaited) enqueue.assign({ attempts: closed(context, attempt) });
+      }),
+      cancelAttempts: enqueueActions(({ context, enqueue }) => {
+        for (const attempt of open(context))
+          enqueue.emit(toService(context, cancelOf(attempt, false)));
+      }),
+      passUp: enqueueActions(({ context, event, enqueue }) => {
+        const { from: _, ...response } = event as Response;
+        const attempt = attemptOf(context, event);
+        if (attempt === undefined) return;
+        if (attempt.isClosed !== true) enqueue.emit(send(attempt.from, response));
+        const others = context.attempts.filter((one) => one !== attempt);
+        enqueue.assign({
+          attempts: response.type === 'failed' ? others : closed(context, attempt),
+        });
+      }),
+      keepResult: assign(({ context, event }) => {
+        const { from: _, ...result } = event as Response;
+        if (result.type === 'reply') return { heard: result };
+        const isResumed = context.isResumed === true;
+        const error = reportedError(result.error, {
+          policies: stack(context).policies,
+          isAnyOpen: context.attempts.length > 0,
+          isResumed,
+          isAnyDuplicated:
+            context.isRepeated === true || (isResumed && executesDuplicates(context.service)),
+        });
+        return { heard: { ...result, error } };
+      }),
+      keepOutput: assign(({ context, event }) => skipped(context, event)),
+    },
+    delays: { again: 0 },
+  }).createMachine({
+    id: 'orchestrated-policy-step',
+    context: ({ input }) => ({ ...input, attempts: [] }),
+    initial: 'new',
+    on: {
+      call: { actions: 'sendAttempt' },
+      cancel: { actions: 'cancelAttempt' },
+      reply: responding,
+      failed: responding,
+      RETRY_STEP: { actions: 'repeatAttempts' },
+      TAKE_BACK: { target: '.over', actions: ['cancelPolicies', 'cancelAttempts'] },
+      SKIP_STEP: { target: '.over', actions: ['cancelPolicies', 'cancelAttempts', 'keepOutput'] },
+      RETIRE: { target: '.over', actions: 'cancelPolicies' },
+    },
+    states: {
+      new: {
+        always: [
+          { guard: 'isTakenBack', target: 'over' },
+          { target: 'waiting', actions: 'callPolicies' },
+        ],
+      },
+      /** For a back-off, a permit or a token. */
+      waiting: { always: { guard: 'hasOpenAttempts', target: 'asked' } },
+      asked: {
+        always: { guard: not('hasOpenAttempts'), target: 'waiting' },
+        after: { again: { target: 'asked', reenter: true, actions: 'repeatAttempts' } },
+      },
+      over: { type: 'final' },
+    },
+    output: ({ context }) => stepOutput(context),
+  });
+}

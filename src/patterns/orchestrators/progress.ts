@@ -1,0 +1,90 @@
+/**
+ * Whether the workflows that an orchestrator has accepted make progress. An unfinished one needs a reason to wait: a node that
+ * is down, a cut link, a timer, or a service that works on its call. Without one it is stuck.
+ */
+import { listed } from '../../model/data/listed.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Unfinished } from '../../model/machine/process.ts';
+import type { LiveProcess, ProcessView, View } from '../../model/system/view.ts';
+import type { Held } from '../services/held.ts';
+import { emptyTable, entriesOf, hasRow, type Table } from '../services/table.ts';
+import { type LogRecord, readLog } from './compaction.ts';
+import { type FlowAt, flowKey, flowOf, type Step } from './log.ts';
+
+export const liveProcesses = ({ all }: Pick<View, 'all'>): readonly LiveProcess[] =>
+  (all as readonly ProcessView[]).filter((one): one is LiveProcess => one.up);
+
+export const isCentralEngine = (process: ProcessView): boolean =>
+  process.up &&
+  process.address === `${process.node}/desk` &&
+  'writing' in (process.context ?? {}) &&
+  'log' in process.context;
+
+/** The workflows that are open according to the disk, whatever the engine makes of it. */
+export function acceptedAt(view: View, engine: string): Table<FlowAt> {
+  const { durable, tail } = view.records(engine);
+  const records = [...durable, ...tail] as readonly LogRecord[];
+  const compaction = records.findLastIndex(({ record }) => record === 'snapshot');
+  if (records.length === 0) return emptyTable;
+  return readLog(records.slice(Math.max(0, compaction)), 1).known.flows;
+}
+
+export function unfinishedAtCentral(view: View, engine: string): Unfinished | undefined {
+  const node = nodeOfAddress(engine);
+  const flows = acceptedAt(view, engine);
+  if (flows.size === 0) return undefined;
+  if (view.isUp(node)) return unfinished(view, node, flows);
+  return { what: inWords(entriesOf(flows).map(([flow]) => flow)), waitsFor: `${node} is down` };
+}
+
+/** The open workflows of the orchestrator on this node, which is up and leads. */
+export function unfinished(view: View, node: string, flows: Table<FlowAt>): Unfinished {
+  const reasons = new Map<string, string>();
+  for (const step of liveProcesses(view)) {
+    const [own, family] = step.address.split('/');
+    if (own !== node || (family !== 'step' && family !== 'policy-step')) continue;
+    const flow = flowOf(flows, (step.context as Step).key);
+    const reason = flow === undefined ? undefined : reasonToWait(view, step, flows);
+    if (flow !== undefined && reason !== undefined) reasons.set(flow, reason);
+  }
+  const all = entriesOf(flows).map(([flow]) => flow);
+  const stuck = all.filter((flow) => !reasons.has(flow));
+  if (stuck.length > 0) return { what: inWords(stuck) };
+  return { what: inWords(all), waitsFor: listed([...new Set(reasons.values())].sort()) };
+}
+
+export function inWords(flows: readonly string[]): string {
+  const [first] = flows.toSorted();
+  return flows.length === 1
+    ? `the workflow ${first} is unfinished`
+    : `${flows.length} workflows are unfinished (first: ${first})`;
+}
+
+function reasonToWait(view: View, step: LiveProcess, flows: Table<FlowAt>): string | undefined {
+  const context = step.context as Step & { readonly attempts?: readonly Step[] };
+  if (step.in('waiting'))
+    return context.law === undefined ? 'a policy delays a call' : 'a timer is running';
+  if (!step.in('asked')) return undefined;
+  const { key, service = '', attempts = [context] } = context;
+  if (hasRow(flows, flowKey(service, key))) return 'a child workflow is running';
+  return attempts
+    .map((attempt) => reasonAtService(view, step, attempt.service ?? '', key))
+    .find((reason) => reason !== undefined);
+}
+
+function reasonAtService(view: View, step: LiveProcess, service: string, key: string) {
+  const processes = (view.all as readonly ProcessView[]).filter(({ node }) => node === service);
+  if (processes.length === 0) return `${service} has not responded`;
+  if (!view.isUp(service)) return `${service} is down`;
+  if (!view.isConnected(step.node, service) || !view.isConnected(service, step.node))
+    return `${service} is cut off`;
+  if (view.inFlight.some(({ to }) => to === step.address)) return 'a response is in flight';
+  const desk = processes.find(({ address }) => address === `${service}/desk`) as
+    | LiveProcess
+    | undefined;
+  const { waiting, working } = (desk?.context ?? {}) as Partial<Record<string, readonly Held[]>>;
+  // Nobody can tell what a user's own machine is doing.
+  if (!Array.isArray(waiting) || !Array.isArray(working)) return `${service} has not responded`;
+  const hasCall = [...waiting, ...working].some((call) => call.key === key);
+  return hasCall ? `${service} is working on a call` : undefined;
+}

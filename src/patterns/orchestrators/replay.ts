@@ -1,0 +1,38 @@
+/**
+ * Replay: which logged event a workflow receives next. Events are delivered in the order of the log, so that every race has
+ * the winner that it had before. That must also hold when a new release has inserted steps, which have no result in the log.
+ */
+import type { Catalog } from './catalog.ts';
+import type { FlowAt, Step } from './log.ts';
+
+/** Deliver the event at this index of the history, or start these steps. */
+export type ReplayMove = { readonly deliver: number } | { readonly start: readonly Step[] };
+
+/** Whether the engine holds back the steps of the workflow, because their results may be in the log. */
+export const isReplaying = ({ unheard, held, children = [] }: FlowAt): boolean =>
+  unheard.length + held.length + children.length > 0;
+
+/** Whether the workflow waits for a step that an earlier release lacks, so that more of its old steps may follow. */
+export function waitsForInserted({ workflow, held }: FlowAt, release: number, catalog: Catalog) {
+  const earlier = Array.from({ length: release - 1 }, (_, index) => index + 1);
+  return held.some(
+    ({ key, isTakenBack }) =>
+      isTakenBack !== true && earlier.some((one) => !catalog.hasStep(workflow, one, key)),
+  );
+}
+
+export function nextMove(at: FlowAt, release: number, catalog: Catalog): ReplayMove {
+  const { workflow, unheard: history, held } = at;
+  for (const [index, { key, release: loggedBy = 1 }] of history.entries()) {
+    if (key === undefined || held.some((step) => step.key === key)) return { deliver: index };
+    if (loggedBy === release || !catalog.hasStep(workflow, release, key)) continue;
+    // The workflow has not reached this step yet. Inserted steps run first, and nothing else may overtake the event.
+    const inserted = held.filter(
+      (step) => step.isTakenBack !== true && !catalog.hasStep(workflow, loggedBy, step.key),
+    );
+    if (inserted.length === 0) continue;
+    const result = history.findIndex((event) => inserted.some((step) => step.key === event.key));
+    return result < 0 ? { start: inserted } : { deliver: result };
+  }
+  return { start: held };
+}

@@ -1,0 +1,53 @@
+/**
+ * Requests that reach an orchestrator on standby. It keeps each until the log shows that a leader has accepted it, and handles
+ * the rest when it takes over. So a request is not lost before the first election, or during a failover.
+ */
+import type { Received } from '../../model/machine/effects.ts';
+import type { Call, Cancel } from '../services/messages.ts';
+import { entriesOf, hasRow, rowOf, type Table, withoutRow, withRow } from '../services/table.ts';
+import type { Deferred } from './event-log.ts';
+import { type FlowRecord, flowKey, outcomeOf, type Recovered } from './log.ts';
+
+type Request = Received<Call | Cancel>;
+
+/** By the keys of their workflows. */
+export interface Pending {
+  readonly requests: Table<Request>;
+  readonly cancellations: Table<Request>;
+}
+
+export function withRequest(
+  pending: Pending,
+  known: Recovered,
+  request: Request,
+): Partial<Pending> {
+  const flow = flowKey(request.service, request.key);
+  const open = rowOf(known.flows, flow);
+  if (outcomeOf(known, flow) !== undefined) return {};
+  if (request.type === 'call')
+    return open === undefined ? { requests: withRow(pending.requests, flow, request) } : {};
+  const isNew =
+    open === undefined
+      ? hasRow(pending.requests, flow)
+      : open.unheard.every(({ key }) => key !== undefined);
+  return isNew ? { cancellations: withRow(pending.cancellations, flow, request) } : {};
+}
+
+export function withoutLogged(pending: Pending, record: FlowRecord): Partial<Pending> {
+  const { requests, cancellations } = pending;
+  if (record.record === 'started' && hasRow(requests, record.flow))
+    return { requests: withoutRow(requests, record.flow) };
+  const isCancelled = record.record === 'heard' && record.heard.key === undefined;
+  if ((isCancelled || record.record === 'ended') && hasRow(cancellations, record.flow))
+    return { cancellations: withoutRow(cancellations, record.flow) };
+  return {};
+}
+
+/** The requests first, each kind in the order of the keys, with the time at which they are handled. */
+export function pendingRequests(pending: Pending, now: number | undefined): readonly Deferred[] {
+  return [pending.requests, pending.cancellations].flatMap((table) =>
+    entriesOf(table)
+      .toSorted(([one], [other]) => (one < other ? -1 : 1))
+      .map(([, request]) => (now === undefined ? request : { ...request, now })),
+  );
+}

@@ -1,0 +1,102 @@
+/** How the engine starts the steps of workflows, and addresses those that run. */
+import { type Message, send, start, stop } from '../../model/machine/effects.ts';
+import { instanceName } from '../composition/flow.ts';
+import type { Catalog } from './catalog.ts';
+import { anyRemainder, remainder, typicalMs } from './deadlines.ts';
+import type { Transaction } from './event-log.ts';
+import { type FlowAt, flowKey, type Step } from './log.ts';
+import { policyStepFamily, type StepPolicies } from './policies.ts';
+
+/** What an engine is built for. */
+export interface EngineSetup {
+  readonly catalog: Catalog;
+  readonly policies: StepPolicies;
+  /** Whether the address is that of a step of this orchestrator, or of one that it has taken over from. */
+  isOwnStep(address: string): boolean;
+  /** Whether the service executes every request, also a repeated one. */
+  executesDuplicates(service: string): boolean;
+  /** It keeps outcomes for the delay `memory` at least, and for twice that time at most. */
+  readonly isForgetful: boolean;
+}
+
+/** Each epoch has instances of its own, so that none receives a response to the request of another. */
+export const stepInstance = (key: string, epoch: number | undefined): string =>
+  epoch === undefined ? instanceName(key) : `${instanceName(key)}@${epoch}`;
+
+/** Sends the message to the step with this key, if it runs. */
+export function tellStep(
+  { policies }: EngineSetup,
+  transaction: Transaction,
+  key: string,
+  message: Message,
+): void {
+  transaction.emit(send(`step/${stepInstance(key, transaction.context.epoch)}`, message));
+  if (policies.isInUse) transaction.emit(send(`${policyStepFamily}/${instanceName(key)}`, message));
+}
+
+/** Whether the failure of a call depends on what an earlier orchestrator may have sent. */
+const mindsEarlierRequests = (setup: EngineSetup, { service, key }: Step): boolean =>
+  service !== undefined &&
+  (setup.executesDuplicates(service) || setup.policies.stackOf(service, key) !== undefined);
+
+/** `isResumed`: the step may have been started before a crash. */
+export function startStep(
+  setup: EngineSetup,
+  transaction: Transaction,
+  at: FlowAt | undefined,
+  requested: Step,
+  isResumed: boolean,
+): void {
+  const { epoch } = transaction.context;
+  const { startedAtMs: _, ...step } = requested;
+  const input: Step = {
+    ...step,
+    ...(epoch !== undefined && { epoch }),
+    ...(isResumed && mindsEarlierRequests(setup, step) && { isResumed }),
+    ...(step.law !== undefined && { law: delayOf(transaction, at, requested, isResumed) }),
+  };
+  const hasPolicies =
+    step.service !== undefined && setup.policies.stackOf(step.service, step.key) !== undefined;
+  const family = hasPolicies ? policyStepFamily : 'step';
+  const instance = stepInstance(step.key, hasPolicies ? undefined : epoch);
+  // A cancelled step may be left of an earlier workflow with this key, which is forgotten.
+  if (setup.isForgetful) transaction.emit(stop(family, instance));
+  transaction.emit(start(family, instance, input));
+  if (at !== undefined && step.law !== undefined) logTimer(setup, transaction, at, requested);
+}
+
+const startOf = (at: FlowAt | undefined, { key, startedAtMs }: Step): number | undefined =>
+  at?.timers?.[key] ?? startedAtMs;
+
+function delayOf({ nowMs }: Transaction, at: FlowAt | undefined, step: Step, isResumed: boolean) {
+  const delay = step.law as NonNullable<Step['law']>;
+  const startedAtMs = startOf(at, step);
+  if (nowMs === undefined) return isResumed ? anyRemainder(delay) : delay;
+  return startedAtMs === undefined ? delay : remainder(delay, nowMs - startedAtMs);
+}
+
+/**
+ * A timer starts at the time of the event before it, which is in the log. A new release can put another step in front of it,
+ * so a workflow with several releases logs the start itself.
+ */
+function logTimer({ catalog }: EngineSetup, transaction: Transaction, at: FlowAt, step: Step) {
+  const { key } = step;
+  const atMs = step.startedAtMs ?? transaction.nowMs;
+  if (!catalog.isVersioned(at.workflow) || step.isTakenBack === true) return;
+  if (atMs === undefined || at.timers?.[key] !== undefined) return;
+  const flow = flowKey(at.workflow, at.key);
+  transaction.force({ record: 'timer', flow, key, atMs }, { flow, kind: 'timer' });
+}
+
+/** Timers that expired during an outage must fire in the order of their deadlines. */
+export function byDeadline<T extends { readonly at: FlowAt; readonly step: Step }>(
+  steps: readonly T[],
+): readonly T[] {
+  const deadline = ({ at, step }: T): number => {
+    const startedAtMs = startOf(at, step);
+    return step.law === undefined || startedAtMs === undefined
+      ? Number.MAX_VALUE
+      : startedAtMs + typicalMs(step.law);
+  };
+  return steps.toSorted((one, other) => deadline(one) - deadline(other));
+}

@@ -1,0 +1,203 @@
+/** What the engine does with one workflow, from its start to its response. `engine.ts` says when. */
+import { type Received, send, start } from '../../model/machine/effects.ts';
+import { answerOf } from '../composition/desk.ts';
+import { instanceName, type Outcome } from '../composition/flow.ts';
+import type { Call } from '../services/messages.ts';
+import { entriesOf, rowOf, type Table, withRow } from '../services/table.ts';
+import type { Logged, PendingWrite, Transaction } from './event-log.ts';
+import {
+  type FlowAt,
+  flowKey,
+  flowOf,
+  type Heard,
+  type Step,
+  withFlow,
+  withRecord,
+} from './log.ts';
+import { isReplaying, nextMove, waitsForInserted } from './replay.ts';
+import { byDeadline, type EngineSetup, startStep, stepInstance, tellStep } from './steps.ts';
+
+/** Workflows in the order of their keys, so that equal tables give equal lists. */
+export const inOrder = (flows: Table<FlowAt>) =>
+  entriesOf(flows).toSorted(([one], [other]) => (one < other ? -1 : 1));
+
+export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
+  const { catalog } = setup;
+  const get = (flow: string | undefined): FlowAt | undefined =>
+    flow === undefined ? undefined : rowOf(transaction.context.flows, flow);
+  const update = (flow: string, change: (at: FlowAt) => Partial<FlowAt>): void =>
+    transaction.assign({ flows: withFlow(transaction.context.flows, flow, change) });
+  const ownerOf = (step: string): string | undefined => flowOf(transaction.context.flows, step);
+  const familyOf = ({ workflow }: FlowAt): string =>
+    catalog.familyOf(workflow, transaction.context.release);
+  const addressOf = (at: FlowAt): string => `${familyOf(at)}/${instanceName(at.key)}`;
+  const isChild = (at: FlowAt): boolean => setup.isOwnStep(at.from);
+
+  function accept({ service: workflow, key, from, input = null }: Received<Call>): void {
+    const started = { workflow, key, from, input, ...transaction.timestamp };
+    const flow = flowKey(workflow, key);
+    const at: FlowAt = { ...started, unheard: [], held: [] };
+    transaction.assign({ flows: withRow(transaction.context.flows, flow, at) });
+    transaction.force({ record: 'started', flow, started }, { flow });
+  }
+
+  function launch(at: FlowAt): void {
+    const input = { key: flowKey(at.workflow, at.key), data: at.input };
+    transaction.emit(start(familyOf(at), instanceName(at.key), input));
+  }
+
+  function deliver(at: FlowAt, event: Heard, by: string | undefined): void {
+    const { atMs: _, release: __, ...message } = event;
+    transaction.emit(send(by ?? addressOf(at), message));
+  }
+
+  /** Holds the step back: its result may be in the log. */
+  function hold(step: Step): void {
+    update(ownerOf(step.key) ?? '', ({ held, atMs, children }) => {
+      const isTimed = step.law !== undefined && atMs !== undefined;
+      return {
+        held: [...held, isTimed ? { ...step, startedAtMs: atMs } : step],
+        ...(children !== undefined && { children: children.filter((key) => key !== step.key) }),
+      };
+    });
+  }
+
+  function request(step: Step): void {
+    const flow = ownerOf(step.key);
+    const at = get(flow);
+    if (flow === undefined || at === undefined || !isReplaying(at))
+      return startStep(setup, transaction, at, step, at?.mayRepeat === true);
+    hold(step);
+    transaction.toReplay.add(flow);
+  }
+
+  function giveUp(key: string, isRecovering: boolean): void {
+    const flow = ownerOf(key) ?? '';
+    const held = get(flow)?.held.find((step) => step.key === key);
+    if (held === undefined ? !isRecovering : held.isStarted)
+      tellStep(setup, transaction, key, { type: 'TAKE_BACK' });
+    if (held === undefined) return;
+    const cancelled: Step = { ...held, isTakenBack: true };
+    update(flow, (at) => ({ held: at.held.map((step) => (step === held ? cancelled : step)) }));
+  }
+
+  /** A record is durable, and what it says happens. */
+  function apply(logged: Logged, isRecovering: boolean): void {
+    const write = transaction.takeDurable(logged);
+    if (write === undefined) return;
+    const { flow, heard, kind, isAct } = write;
+    if (isAct || flow === undefined) transaction.acknowledge();
+    const at = get(flow);
+    if (flow === undefined || at === undefined || kind === 'timer') return;
+    if (kind === 'decided') respond(at, at.outcome as Outcome);
+    else if (heard === undefined) launch(at);
+    else if (at.outcome === undefined) receive(flow, at, write, isRecovering);
+  }
+
+  function receive(flow: string, at: FlowAt, write: PendingWrite, isRecovering: boolean): void {
+    const { heard, by } = write as PendingWrite & { readonly heard: Heard };
+    // A replicated log can commit several events at once. The second must not overtake what the first causes among the
+    // items of a forEach, because it would not in a replay.
+    const isSerial = transaction.context.epoch !== undefined && catalog.hasItems(at.workflow);
+    if (!isRecovering && !isSerial && !isReplaying(at)) return deliver(at, heard, by);
+    const { key } = heard;
+    const isHeld = key === undefined || by === undefined || at.held.some((one) => one.key === key);
+    const held = isHeld ? at.held : [...at.held, { key, by, isStarted: true as const }];
+    update(flow, ({ unheard }) => ({ unheard: [...unheard, heard], held }));
+    if (!isRecovering) transaction.toReplay.add(flow);
+  }
+
+  /** Delivers the next logged event of the workflow. False if there is none that it can receive now. */
+  function replayNext(flow: string, at: FlowAt): boolean {
+    const move = nextMove(at, transaction.context.release, catalog);
+    if (!('deliver' in move)) return false;
+    const event = at.unheard[move.deliver] as Heard;
+    const step = at.held.find(({ key }) => key === event.key);
+    deliver(at, event, step?.by);
+    update(flow, ({ unheard, held }) => ({
+      unheard: unheard.toSpliced(move.deliver, 1),
+      held: held.filter((one) => one !== step),
+      ...(event.atMs !== undefined && { atMs: event.atMs }),
+    }));
+    return true;
+  }
+
+  /** Starts the steps that the log has no result for, under the keys that they may have had before a crash. */
+  function resume(flows: readonly (readonly [string, FlowAt])[], isRecovering: boolean): void {
+    const steps = flows.flatMap(([flow, at]) => {
+      const move = nextMove(at, transaction.context.release, catalog);
+      const due = 'start' in move ? move.start.filter(({ isStarted }) => !isStarted) : [];
+      const started = (step: Step): Step =>
+        due.includes(step) ? { ...step, isStarted: true } : step;
+      if (!waitsForInserted(at, transaction.context.release, catalog)) cancelChildren(flow, at);
+      if (at.held.length > 0)
+        update(flow, (now) => ({
+          held: isReplaying({ ...now, held: [] }) ? at.held.map(started) : [],
+        }));
+      return due.map((step) => ({ at, step }));
+    });
+    for (const { at, step } of byDeadline(steps))
+      startStep(setup, transaction, at, step, isRecovering || at.mayRepeat === true);
+  }
+
+  /** The release has taken another path, and no step of it will wait for these children, or cancel them. */
+  function cancelChildren(flow: string, { children = [] }: FlowAt): void {
+    if (children.length === 0) return;
+    update(flow, () => ({ children: [] }));
+    for (const [child, at] of inOrder(transaction.context.flows))
+      if (isChild(at) && children.includes(at.key))
+        transaction.forceEvent(child, { type: 'CANCEL' });
+  }
+
+  function finish(flow: string, outcome: Outcome): void {
+    const at = get(flow);
+    if (at === undefined) return;
+    // What it requested before a crash may be in progress.
+    for (const step of at.held.filter(({ isStarted }) => !isStarted))
+      startStep(setup, transaction, at, { ...step, isTakenBack: true }, false);
+    cancelChildren(flow, at);
+    // The outcome follows from the log, unless another release replays it. Then it must be durable before the response.
+    if (!catalog.isVersioned(at.workflow)) return respond(at, outcome);
+    update(flow, () => ({ outcome, held: [], unheard: [] }));
+    transaction.force({ record: 'decided', flow, outcome }, { flow, kind: 'decided' });
+  }
+
+  function respond(at: FlowAt, outcome: Outcome): void {
+    const record = { record: 'ended', flow: flowKey(at.workflow, at.key), outcome } as const;
+    transaction.note(record);
+    transaction.assign(withRecord(transaction.context, record));
+    // A caller that has cancelled it waits for no response.
+    if (outcome.status === 'cancelled' && !at.isStopped) return;
+    const { epoch } = transaction.context;
+    const caller = isChild(at) ? `step/${stepInstance(at.key, epoch)}` : at.from;
+    transaction.emit(send(caller, answerOf(at.key, outcome)));
+  }
+
+  /** A crash can come between the parent's decision and the cancellation of its child. */
+  function isOrphan(at: FlowAt): boolean {
+    if (!isChild(at) || at.unheard.some(({ key }) => key === undefined)) return false;
+    const parent = get(ownerOf(at.key));
+    if (parent === undefined || parent.outcome !== undefined) return true;
+    return parent.unheard.some(({ key }) => key === at.key);
+  }
+
+  /** Starts the unfinished workflows of the log again. */
+  function restart(): void {
+    const flows = inOrder(transaction.context.flows);
+    const orphans = flows.filter(([, at]) => at.outcome === undefined && isOrphan(at));
+    for (const [flow, at] of flows) {
+      if (at.outcome !== undefined) respond(at, at.outcome);
+      else launch(at);
+      // Behind an inserted step, a step that was in progress is requested long after the recovery.
+      if (catalog.isVersioned(at.workflow) && transaction.context.release > 1)
+        update(flow, () => ({ mayRepeat: true, children: [] }));
+    }
+    for (const [, child] of flows.filter(([, at]) => isChild(at)))
+      update(ownerOf(child.key) ?? '', ({ children }) =>
+        children === undefined ? {} : { children: [...children, child.key] },
+      );
+    for (const [flow] of orphans) transaction.forceEvent(flow, { type: 'CANCEL' });
+  }
+
+  return { accept, addressOf, apply, finish, giveUp, hold, replayNext, request, restart, resume };
+}

@@ -1,0 +1,55 @@
+/**
+ * The failures that an idempotent service has reported as final. A request can arrive again after it has failed, because the
+ * network duplicates it or its sender repeats it. If the service executed that copy, the caller would have compensated for an
+ * effect that then happens. The failures have a log of their own, so that the desk's records are exactly its effects.
+ */
+import { enqueueActions, setup } from 'xstate';
+import { type Effect, type Received, type Send, write } from '../../model/machine/effects.ts';
+import { defineFamily } from '../../model/machine/process.ts';
+import type { Attempt, Call, Failed } from './messages.ts';
+
+export interface FailureRecord {
+  /** See {@link attemptKey}. */
+  readonly failed: string;
+  readonly error: string;
+}
+
+/** What an instance does: it reads the log for a request, or appends records before responses are sent. */
+export interface FailureJob {
+  readonly request?: Received<Call>;
+  readonly records: readonly FailureRecord[];
+  readonly responses?: readonly Send<Failed>[];
+}
+
+/** Another attempt with the same key is executed: that is how a retry policy retries. */
+export const attemptKey = (key: string, { attempt }: Attempt): string =>
+  JSON.stringify([key, attempt ?? null]);
+
+/** Whether the sender takes a failure as final: it says so, or it is a step of an orchestrator. */
+export const takesFailureAsFinal = ({ from, final }: Pick<Received<Call>, 'from' | 'final'>) =>
+  final === true || from.split('/')[1] === 'step';
+
+const machine = setup({
+  types: {
+    context: {} as FailureJob,
+    input: {} as FailureJob,
+    output: {} as FailureJob,
+    emitted: {} as Effect<never, FailureRecord>,
+  },
+  actions: {
+    append: enqueueActions(({ context: { request, records }, enqueue }) => {
+      if (request === undefined) for (const one of records) enqueue.emit(write(one, 'forced'));
+    }),
+  },
+}).createMachine({
+  id: 'service-failure-log',
+  context: ({ input }) => input,
+  initial: 'done',
+  states: { done: { type: 'final', entry: 'append' } },
+  output: ({ context }) => context,
+});
+
+export const failureLog = defineFamily({
+  machine,
+  recover: (records, job) => (job.request === undefined ? job : { ...job, records }),
+});

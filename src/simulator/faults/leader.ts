@@ -1,0 +1,30 @@
+/** The target `leader` of a crash: whichever node leads when the fault begins. */
+import { UserMistake } from '../../model/data/errors.ts';
+import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Fault } from '../../model/situation/faults.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import type { View } from '../../model/system/view.ts';
+import { livenessOf } from '../unfinished.ts';
+
+/** A node that is called `leader` keeps its name. */
+export const targetsLeader = ({ nodes }: Instance, fault: Fault): boolean =>
+  fault.fault === 'crash' && fault.node === 'leader' && nodes.every(({ id }) => id !== 'leader');
+
+export function validateLeaderCrash(instance: Instance, fault: Fault, name: string): void {
+  const { system } = instance;
+  if (system.primaries === undefined && livenessOf(instance).length === 0)
+    throw new UserMistake(
+      `${name}: "${system.name}" has no node "leader", and does not say which node leads; name a node, or declare \`primaries\``,
+    );
+  if ('point' in fault && fault.point !== undefined)
+    throw new UserMistake(
+      `${name}: the leader can crash only at a time; give atMs, or name a node`,
+    );
+}
+
+export function leaderIn(instance: Instance, view: View): NodeId | undefined {
+  const declared: readonly NodeId[] | undefined = instance.system.primaries?.(view);
+  if (declared !== undefined) return declared.find((node) => view.isUp(node));
+  const leading = livenessOf(instance).find((one) => one.leads(view, one.address));
+  return leading && nodeOfAddress(leading.address);
+}

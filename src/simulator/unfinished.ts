@@ -1,0 +1,18 @@
+/** Work that processes have accepted and not finished, by their option `liveness`. */
+import type { Liveness, Unfinished } from '../model/machine/process.ts';
+import type { Instance } from '../model/system/instance.ts';
+import type { View } from '../model/system/view.ts';
+
+export function livenessOf({ nodes }: Instance): readonly (Liveness & { address: string })[] {
+  return nodes.flatMap(({ processes }) =>
+    processes.flatMap(({ address, process: { liveness } }) =>
+      liveness === undefined ? [] : [{ ...liveness, address }],
+    ),
+  );
+}
+
+/** Work without a reason to wait comes first. */
+export function unfinishedIn(instance: Instance, view: View): Unfinished | undefined {
+  const all = livenessOf(instance).flatMap((one) => one.unfinished(view, one.address) ?? []);
+  return all.find(({ waitsFor }) => waitsFor === undefined) ?? all[0];
+}

@@ -1,0 +1,194 @@
+/** Guarantees that hold when features are combined, under every orchestrator. Each test is a counterexample that once existed. */
+import { describe, expect, test } from 'vitest';
+import { type AnySystem, check, constant, defineSystem, run, uniform } from '../../../src/index.ts';
+import {
+  atomic,
+  choice,
+  defineClient,
+  defineServices,
+  distributedOrchestrator,
+  race,
+  sequence,
+  task,
+  wait,
+  withId,
+  withOrchestrator,
+  withResources,
+} from '../../../src/patterns/index.ts';
+import { anyRemainder, remainder } from '../../../src/patterns/orchestrators/deadlines.ts';
+import { sampled } from '../../sizes.ts';
+import { crashAt, deployment, engines, once, request, served, shop } from './shop.ts';
+
+const named = (service: string) =>
+  withId(
+    service,
+    task(service, undefined, () => service),
+  );
+
+describe.each(sampled(engines, 4))('%s', (engine) => {
+  const deployed = { operations: [deployment(engine), request()] };
+
+  test('a failed atomic step has no effect, although its last request was repeated', () => {
+    const shipping = { ...once(195), script: ['fail', 'reply'] } as const;
+    const services = withResources(defineServices({ shipping }), { stock: {} });
+    const order = atomic([task('stock')], { last: task('shipping') });
+    expect(served(shop(engine, services, { order }))).toMatchObject({
+      effects: [],
+      responses: ['error'],
+    });
+  });
+
+  test('a step in front of a race, or inside its winner, does not change the winner', () => {
+    const services = defineServices({
+      post: once(60),
+      courier: once(),
+      'book-post': once(),
+      'book-courier': once(),
+      audit: once(100),
+    });
+    const booking = choice(
+      [(winner: string) => winner === 'post', named('book-post')],
+      named('book-courier'),
+    );
+    const rest = [booking, withId('rest', wait(constant(500)))];
+    const offers = race(named('post'), named('courier'));
+    for (const second of [
+      sequence(named('audit'), offers, ...rest),
+      sequence(race(named('post'), sequence(named('audit'), named('courier'))), ...rest),
+    ]) {
+      const system = shop(engine, services, { order: [sequence(offers, ...rest), second] });
+      const { effects } = served(system, { ...deployed, faults: [crashAt(800)] });
+      expect(effects.toSorted()).toEqual(['audit', 'book-courier', 'courier', 'post']);
+    }
+  });
+
+  test('a release does not repeat an atomic step that has an id, or whose tasks have ids', () => {
+    const services = withResources(defineServices({ shipping: once(300), audit: once() }), {
+      stock: {},
+    });
+    for (const sale of [
+      withId('sale', atomic([task('stock')], { last: task('shipping') })),
+      atomic([named('stock')], { last: named('shipping') }),
+    ]) {
+      const system = shop(engine, services, { order: [sale, sequence(named('audit'), sale)] });
+      const { effects, responses } = served(system, { ...deployed, faults: [crashAt(600)] });
+      expect([effects.toSorted(), responses]).toEqual([['audit', 'shipping'], ['ok']]);
+    }
+  });
+
+  test('a release does not run a workflow again whose caller has the response', () => {
+    const services = defineServices({ payments: once(), fees: once() });
+    const order = [sequence(named('payments')), sequence(named('payments'), named('fees'))];
+    const { effects } = served(shop(engine, services, { order }), {
+      ...deployed,
+      faults: [crashAt(1500)],
+    });
+    expect(effects).toEqual(['payments']);
+  });
+
+  test('a cancelled child stays cancelled', () => {
+    const system = shop(engine, defineServices({ payments: once() }), {
+      child: sequence(wait(constant(1500)), task('payments')),
+      order: race(task('child'), wait(constant(600))),
+    });
+    expect(served(system, { faults: [crashAt(500, 100)] })).toMatchObject({
+      effects: [],
+      responses: ['ok'],
+    });
+  });
+
+  test('a timer keeps its deadline, also behind a step that a release has inserted', () => {
+    const services = defineServices({ audit: once(), sale: once(0) });
+    const first = sequence(withId('offer', wait(constant(1000))), named('sale'));
+    const system = shop(engine, services, { order: [first, sequence(named('audit'), first)] });
+    for (const operations of [[request()], deployed.operations]) {
+      const soldAtMs = served(system, { operations, faults: [crashAt(800)] }).effectsAtMs.at(-1);
+      expect(soldAtMs).toBeGreaterThan(1400);
+      expect(soldAtMs).toBeLessThan(1550);
+    }
+  });
+
+  test('timers that expire during an outage fire in the order of their deadlines', () => {
+    const order = race(
+      sequence(wait(constant(200)), task('late')),
+      sequence(wait(constant(150)), task('early')),
+    );
+    const system = shop(engine, defineServices({ late: once(), early: once() }), { order });
+    expect(served(system, { faults: [crashAt(500, 600)] }).effects[0]).toBe('early');
+  });
+
+  test('a service serves a direct caller after a workflow has used it', () => {
+    const system = shop(engine, defineServices({ stock: once() }), { order: task('stock') });
+    const operations = [request(), request('stock', 800, 'clerk', 'other')];
+    expect(served(system, { operations }).responses).toEqual(['ok', 'ok']);
+  });
+
+  test('a single request at the very beginning is served', () => {
+    const system = shop(engine, defineServices({ mail: once() }), { order: task('mail') });
+    expect(served(system, { operations: [request('order', 0)] }).responses).toEqual(['ok']);
+  });
+
+  test('the failure of a service that ignores keys is unknown if the request was repeated', () => {
+    const errorAfter = (ms: number) => {
+      const mail = { time: constant(ms), effects: 'every', script: ['fail', 'reply'] } as const;
+      return served(shop(engine, defineServices({ mail }), { order: task('mail') })).responses;
+    };
+    expect([errorAfter(20), errorAfter(250)]).toEqual([['error'], ['outcome-unknown']]);
+  });
+});
+
+test('a single request that arrives while the leader is dead is served by the next one', () => {
+  const system = shop('raft', defineServices({ mail: once() }), { order: task('mail') });
+  expect(served(system, { faults: [crashAt(390, 5000)] }).responses).toEqual(['ok']);
+});
+
+test.each([
+  [{ errorRate: 0.1 }, { crashes: 1, duplication: true }],
+  [{ queue: 0 }, { crashes: 0, duplication: true }],
+])('a call that has failed never has an effect later: %o in the scope %o', (options, scope) => {
+  const all = withOrchestrator(defineServices({ charge: { ...options, effects: 'once' } }), {
+    order: task('charge'),
+  });
+  const requests = [request().operation, request('charge', 0, '', 'other').operation] as never[];
+  const system = defineSystem({
+    name: 'failed-but-done',
+    nodes: () => ({
+      client: defineClient(all, requests.slice(0, 'queue' in options ? 2 : 1)),
+      ...all.nodes,
+    }),
+    observe: { initial: false, on: (hasFailed, { name }) => hasFailed || name === 'flow-failed' },
+    properties: ({ invariant, reachable }) => [
+      reachable('it fails', ({ observed }) => observed),
+      invariant('it costs nothing', ({ observed, records }) => {
+        return !observed || !JSON.stringify(records('charge/desk').durable).includes('order:');
+      }),
+    ],
+  });
+  expect(check(system, { scope }).verdict).toBe('holds');
+});
+
+test('3PC resumes after each orchestrator has crashed once', () => {
+  const faults = [
+    crashAt(477, 60),
+    crashAt(517, 400, 'orchestrator3'),
+    crashAt(755, 5, 'orchestrator2'),
+  ];
+  for (const seed of [1, 2, 3]) {
+    const { outcome } = run(distributedOrchestrator as AnySystem, {
+      seed,
+      parameters: { coordination: '3pc', parcels: 3 },
+      latency: uniform(1, 6),
+      horizonMs: 3000,
+      operations: [request('order', 400, 'client1')],
+      faults,
+    });
+    expect(outcome).toBe('recovered');
+  }
+});
+
+test('the rest of a random wait counts from its start', () => {
+  const { samplesMs } = remainder(uniform(100, 200), 150) as { samplesMs: readonly number[] };
+  expect(samplesMs.filter((ms) => ms === 0)).toHaveLength(samplesMs.length / 2);
+  expect(Math.max(...samplesMs)).toBeCloseTo(50, -1);
+  expect(anyRemainder(uniform(100, 200))).toEqual(uniform(0, 200));
+});

@@ -1,0 +1,124 @@
+/** A workflow that an orchestrator has accepted and does not finish is visible in runs, in fuzzing and in checks. */
+import { describe, expect, test } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { fuzz } from '../../../src/fuzzing/index.ts';
+import {
+  type AnySystem,
+  check,
+  constant,
+  defineNode,
+  defineProcess,
+  defineSystem,
+  run,
+  variant,
+} from '../../../src/index.ts';
+import {
+  centralOrchestrator,
+  defineClient,
+  defineServices,
+  forEach,
+  loop,
+  orchestratedOrder,
+  sequence,
+  soundness,
+  task,
+  wait,
+  withCompositions,
+  withOrchestrator,
+  withOrchestrators,
+} from '../../../src/patterns/index.ts';
+import { crashAt, engines, once, served, shop } from './shop.ts';
+
+const neverResumes = (system: unknown) =>
+  variant(system as AnySystem, 'never-resumes', {
+    provide: { 'orchestrator-desk': { actions: { startAgain: assign({}) as never } } },
+  }) as AnySystem;
+
+describe.each(engines)('a system without `settled` under %s', (engine) => {
+  const mailing = (ms: number, order = task('mail') as never) =>
+    shop(engine, defineServices({ mail: once(ms) }), { order });
+  const ending = (system: AnySystem, faults: readonly never[] = []) => {
+    const { verdict, outcome, reason } = served(system, { faults }).done;
+    return [verdict, outcome, reason];
+  };
+  const unfinished = 'the workflow order:k is unfinished';
+
+  test('is stuck if the engine does not resume its workflow', () => {
+    const crash = [crashAt(500)] as never[];
+    expect(ending(neverResumes(mailing(300)), crash)).toEqual(['violated', 'stuck', unfinished]);
+    expect(ending(mailing(300), crash)[0]).toBe('holds');
+  });
+
+  test('may wait for a timer, for a service that works, and for one that is down', () => {
+    const down = [{ fault: 'crash', node: 'mail', atMs: 0 }] as never[];
+    expect([
+      ending(mailing(20, wait(constant(60_000)) as never)),
+      ending(mailing(60_000)),
+      ending(mailing(20), down),
+    ]).toEqual(
+      ['a timer is running', 'mail is working on a call', 'mail is down'].map((reason) => [
+        'holds',
+        'blocked',
+        `${unfinished}: ${reason}`,
+      ]),
+    );
+  });
+
+  test('is not stuck while it advances, wherever the run ends', () => {
+    const system = mailing(1, loop(() => true, task('mail'), { atMost: 1000 }) as never);
+    for (const horizonMs of [1903, 1906, 1909])
+      expect(served(system, { horizonMs }).done.outcome).not.toBe('stuck');
+  });
+});
+
+test('a run that ends within the drain period is unknown, not stuck', () => {
+  const system = shop('raft', defineServices({ mail: once(300) }), { order: task('mail') });
+  const { done } = served(neverResumes(system), { faults: [crashAt(500)], horizonMs: 1200 });
+  expect([done.verdict, done.outcome]).toEqual(['unknown', 'unknown']);
+});
+
+test('built-in systems are stuck if their engine does not resume', () => {
+  const outcome = (system: unknown, scenario: string) =>
+    run(neverResumes(system), { seed: 1, scenario }).outcome;
+  expect(outcome(centralOrchestrator, 'crashes')).toBe('stuck');
+  expect(outcome(orchestratedOrder, 'crash')).toBe('stuck');
+});
+
+test('fuzzing finds that in a few runs', () => {
+  expect(fuzz(neverResumes(centralOrchestrator), { seed: 1, runs: 5 }).verdict).toBe('violated');
+});
+
+describe.each(['composition', 'central', 'raft'] as const)('soundness under %s', (host) => {
+  const flow = sequence(forEach(() => [1], task('mail')));
+  const deaf = createMachine({ id: 'deaf', on: { call: {} } });
+
+  function violated(isDeaf: boolean): readonly string[] {
+    const { nodes, ...registry } = defineServices({ mail: { effects: 'once' } });
+    const desk = defineProcess({ machine: deaf });
+    const base = {
+      ...registry,
+      nodes: isDeaf ? { mail: defineNode({ processes: { desk } }) } : nodes,
+    };
+    const cluster = { orchestrators: 2, epochs: 2, heartbeatMs: 0 };
+    const all = {
+      composition: () => withCompositions(base, { flow }),
+      central: () => withOrchestrator(base, { flow }),
+      raft: () => withOrchestrators(base, { flow }, cluster),
+    }[host]();
+    const client = defineClient(all, [{ type: 'REQUEST', service: 'flow', call: 'k' }]);
+    const system = defineSystem({
+      name: 'sound',
+      nodes: () => ({ client, ...all.nodes }),
+      network: { order: 'fifo' },
+      timing: 'synchronous',
+      properties: soundness('flow', flow),
+    });
+    const { properties } = check(system);
+    expect(properties).toHaveLength(4);
+    return properties.filter(({ verdict }) => verdict !== 'holds').map(({ name }) => name);
+  }
+
+  test('holds if the service responds, and not otherwise', () => {
+    expect([violated(false), violated(true)]).toEqual([[], ['every flow ends']]);
+  });
+});
