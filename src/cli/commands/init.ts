@@ -12,6 +12,8 @@ const examples = new URL('../../../docs/examples/', import.meta.url);
 /** The program for a name, and the name of its system. Other names get the default. */
 const programs: Readonly<Record<string, Program>> = {
   order: { file: 'order-saga', system: 'order-saga' },
+  saga: { file: 'saga', system: 'saga' },
+  outbox: { file: 'outbox', system: 'outbox' },
 };
 const defaultProgram: Program = { file: 'first-with-log', system: 'payment' };
 

@@ -32,6 +32,7 @@ import { nodesIn, refuseManagedCrash } from '../arguments/workflow-argument.ts';
 import { workloadArgument } from '../arguments/workload-argument.ts';
 import { assertWritable, writeRunFile, writeText } from '../files/files.ts';
 import type { ExitCode, Io } from '../io.ts';
+import { listeningForAlerts } from '../output/fired-alerts.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { workLine } from '../output/progress.ts';
 import { crashTableJson, crashTableText, pointOf, runJson, runText } from '../output/run-output.ts';
@@ -140,7 +141,8 @@ async function oneRun(
   const asked = await workloadArgument(given.workload, io);
   const options = { seed, ...situationGiven(given), ...asked };
   const isTold = given.story === true || asExport !== undefined || picture !== undefined;
-  const { listener, unheard } = listeningForUnheard(system, options);
+  const { listener: own, unheard } = listeningForUnheard(system, options);
+  const { listener, alertsOf } = listeningForAlerts(own);
   const done = withReportedVerdict(
     run(system, {
       ...settings,
@@ -160,7 +162,9 @@ async function oneRun(
   if (picture !== undefined) await writeText(picture, runPicture(done, picture, command), io);
   const written = asExport && (await exported(done, asExport, io));
   if (asExport !== undefined && written === undefined) return exitOf[done.verdict];
-  if (json) io.out(jsonDocument({ ...runJson(done, settings), ...unheardField(unheard()) }));
+  const alerts = alertsOf(done);
+  const extra = { ...unheardField(unheard()), ...(alerts && { alerts }) };
+  if (json) io.out(jsonDocument({ ...runJson(done, settings), ...extra }));
   else
     io.out(
       runText(
@@ -170,6 +174,7 @@ async function oneRun(
           command,
           settings,
           trace,
+          alerts,
           told: given.story === true ? story(done, { width: io.width }) : undefined,
         },
         io,

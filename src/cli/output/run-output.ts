@@ -9,6 +9,7 @@ import {
 import { faultClause } from '../../reports/story/fault-words.ts';
 import type { CrashRow } from '../../studies/crash-table.ts';
 import type { Io } from '../io.ts';
+import { alertRows, type FiredAlert } from './fired-alerts.ts';
 import { paint, paintVerdict, table, wrapped } from './layout.ts';
 import { propertyTable } from './property-table.ts';
 import { runVerdictWords, violatedNames } from './run-verdict.ts';
@@ -54,6 +55,8 @@ interface Telling {
   readonly settings: PresetSettings | undefined;
   readonly told: string | undefined;
   readonly trace: string | undefined;
+  /** Undefined for a system without a monitor. */
+  readonly alerts?: readonly FiredAlert[] | undefined;
 }
 
 export function runText(done: Run, telling: Telling, io: Io): string {
@@ -78,7 +81,7 @@ export function runText(done: Run, telling: Telling, io: Io): string {
     propertyTable(done.properties, io),
     leftToCheck(system, done.properties, width),
     '\n',
-    table(undefined, metricRows(done), io),
+    table(undefined, metricRows(done, telling.alerts), io),
   ];
   if (trace !== undefined || done.verdict === 'violated')
     parts.push('\n', steppingText({ file: trace, command }, io));
@@ -108,7 +111,7 @@ function situation({ system, scenario, seed, parameters }: Run): string {
   return `${system}${where}, seed ${seed}${set === '' ? '' : `, ${set}`}`;
 }
 
-function metricRows({ metrics, virtualMs, digest }: Run): string[][] {
+function metricRows({ metrics, virtualMs, digest }: Run, alerts: Telling['alerts']): string[][] {
   const { messages, writes, crashes, restarts, operations, availability, spans } = metrics;
   const { failedWrites, lostForces } = metrics;
   const failed = failedWrites === 0 ? '' : `, ${failedWrites} failed`;
@@ -126,6 +129,9 @@ function metricRows({ metrics, virtualMs, digest }: Run): string[][] {
   }
   if (operations.degraded > 0) rows.push(['', `${operations.degraded} degraded`]);
   if (operations.errors > 0) rows.push(['', `${operations.errors} failed`]);
+  const ended = returned + operations.errors;
+  if (ended > 0 && (operations.errors > 0 || alerts !== undefined))
+    rows.push(['error rate', percent(operations.errors / ended)]);
   if (latency.count > 0) rows.push(['latency', durationsWords(latency)]);
   if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', durationsWords(wait)]);
   // Only for operations that arrive independently of earlier answers; otherwise a slow system would receive
@@ -153,6 +159,7 @@ function metricRows({ metrics, virtualMs, digest }: Run): string[][] {
     const unended = open === 0 ? '' : `, ${open} of ${durations.count} without an end`;
     rows.push([`time ${name}`, `${durationsWords(durations)}${unended}`]);
   }
+  if (alerts !== undefined) rows.push(...alertRows(alerts));
   rows.push(['virtual time', milliseconds(virtualMs)], ['digest', digest]);
   return rows;
 }

@@ -42,7 +42,7 @@ interface Paragraph {
   readonly when: string;
   readonly sentences: readonly string[];
   readonly moments: number;
-  /** A shortened story keeps it: a fault happens here, or an endless execution starts to repeat. */
+  /** A shortened story keeps it: a fault, a failure or a first timeout happens here, or an endless execution starts to repeat. */
   readonly isNeeded: boolean;
   /** Of folded repetitions: the number of paragraphs before it that are repeated. */
   readonly repeats?: number;
@@ -96,8 +96,10 @@ export function telling(source: Told): Telling {
   const moments = momentsOf(source);
   const loopsFrom = 'about' in source ? source.about?.loopsFrom : undefined;
   const repeated = loopsFrom === undefined ? undefined : source.trace[loopsFrom];
-  const isNeeded = ({ entries }: Moment): boolean =>
-    entries.some((entry) => entry === repeated || isFault(entry));
+  const timeouts = firstTimeouts(source.trace);
+  const isCause = (entry: TraceEntry): boolean =>
+    entry === repeated || isFault(entry) || reportsFailure(entry) || timeouts.has(entry);
+  const isNeeded = ({ entries }: Moment): boolean => entries.some(isCause);
   const paragraphs = folded(moments.map(({ sentences }) => sentences.join('\n'))).map(
     (part): Paragraph => {
       if (part.kind === 'moment') {
@@ -119,6 +121,22 @@ export function telling(source: Told): Telling {
   );
   return { opening: openingOf(source), paragraphs, ending: endingOf(source) };
 }
+
+/** The first firing of each timer. Later ones are retransmissions and heartbeats, which would fill a shortened story. */
+function firstTimeouts(trace: readonly TraceEntry[]): ReadonlySet<TraceEntry> {
+  const first = new Map<string, TraceEntry>();
+  for (const entry of trace) {
+    const { decision } = entry;
+    const name = decision.type === 'fire' ? `${decision.process} ${decision.timer}` : undefined;
+    if (name !== undefined && !first.has(name)) first.set(name, entry);
+  }
+  return new Set(first.values());
+}
+
+/** Whether the work of a service fails, or a failure is sent to a caller. */
+const reportsFailure = ({ decision, effects }: TraceEntry): boolean =>
+  (decision.type === 'choose' && decision.event.type === 'FAIL') ||
+  effects.some((one) => one.type === 'send' && one.envelope.message.type === 'failed');
 
 /** Whether the environment did something to the system. */
 function isFault({ decision }: TraceEntry): boolean {

@@ -1,0 +1,68 @@
+// biome-ignore-all format: laid out to be read
+// biome-ignore-all assist/source/organizeImports: laid out to be read
+import { constant, defineNode, defineSystem, exponential, oneOf } from 'counterpoint';
+import { defineMonitor, readRules, withExporter } from 'counterpoint/monitoring';
+import {
+  attempt, circuitBreaker, defineClient, defineServices, fail, retry, sequence, task, timeout, withOrchestrator, withOrchestrators,
+} from 'counterpoint/patterns';
+
+const idempotent = { time: exponential(20), concurrency: 8, effects: 'once' } as const;
+const services = defineServices({
+  reserve: idempotent, release: idempotent, charge: { ...idempotent, errorRate: 0.1 }, ship: idempotent,
+});
+
+// 1. The saga. A charge that has definitely failed is compensated; one whose outcome is unknown needs a person.
+const order = sequence(
+  task('reserve'),
+  attempt(task('charge'))
+    .catch('outcome-unknown', fail('needs review'))
+    .catch(sequence(task('release'), fail('not paid'))),
+  task('ship'),
+);
+
+// 2. Policies, the outermost first.
+const policies = { charge: [retry({ attempts: 2 }), circuitBreaker({ open: constant(1000) }), timeout({ after: constant(250) })] };
+
+// 5. An alert, as a Prometheus rule.
+const rules = readRules(`groups: [{ name: shop, rules: [{ alert: OrdersFail, for: 1s,
+  expr: 'sum(rate(requests_total{code!="ok"}[3s])) / sum(rate(requests_total[3s])) > 0.2' }] }]`, 'rules');
+
+export const system = defineSystem({
+  name: 'saga',
+  // The defaults are the bounds of a check. The scenario lifts them for runs, and adds the monitor.
+  parameters: { engine: oneOf(['central', 'raft']), orchestrators: 2, epochs: 2, heartbeatMs: 0, monitored: false },
+  nodes: ({ engine, monitored, ...cluster }) => {
+    const shop = engine === 'central'
+      ? withOrchestrator(services, { order }, { policies }) // 3. One orchestrator,
+      : withOrchestrators(services, { order }, { policies, ...cluster }); // 4. or several, on Raft.
+    const client = defineClient(shop, [{ type: 'REQUEST', service: 'order', call: 'first' }]);
+    const web = defineNode({ processes: { client } });
+    if (!monitored) return { web, ...shop.nodes };
+    return { web: withExporter('web', web), monitor: defineMonitor({ nodes: ['web'], rules, everyMs: 1000 }), ...shop.nodes };
+  },
+  network: { order: 'fifo' },
+  scope: { crashes: 1 },
+  observe: { initial: false, on: (wasRecovered, { name }) => wasRecovered || name === 'recovering' },
+  properties: ({ invariant, reachable }) => {
+    const done = ({ records }: { records: (of: string) => { durable: readonly unknown[] } }, service: string) =>
+      records(`${service}/desk`).durable.map((record) => (record as { effect: string }).effect.split(':')[1]);
+    return [
+      invariant('a released order is not charged', (view) => done(view, 'release').every((id) => !done(view, 'charge').includes(id))),
+      invariant('a shipped order is charged', (view) => done(view, 'ship').every((id) => done(view, 'charge').includes(id))),
+      reachable('an order is shipped after a recovery', (view) => view.observed && done(view, 'ship').length > 0),
+    ];
+  },
+  scenarios: {
+    outage: {
+      description: 'Ten orders a second. The leader crashes, and later payments are down for three seconds.',
+      parameters: { orchestrators: 3, epochs: 1000, heartbeatMs: 50, monitored: true },
+      workload: [{
+        loop: 'open', processes: ['web/client'], arrivals: { kind: 'poisson', perSecond: 10 }, untilMs: 10_000,
+        mix: [{ operation: { type: 'REQUEST', service: 'order' } }], fields: { call: { kind: 'serial' } },
+        retries: { attempts: 5, timeoutMs: 1000 },
+      }],
+      faults: [{ fault: 'crash', node: 'leader', atMs: 1000, forMs: 800 }, { fault: 'crash', node: 'charge', atMs: 3000, forMs: 3000 }],
+      horizonMs: 15_000,
+    },
+  },
+});

@@ -1,0 +1,84 @@
+/**
+ * Matchers for Vitest. One that fails prints the trace in sentences, writes the run file, and prints the command that
+ * replays it.
+ *
+ *     expect.extend(matchers);
+ *     expect(system).toHold({ scope: { crashes: 1 } });
+ */
+import type {} from 'vitest';
+import {
+  type AnySystem,
+  type CheckOptions,
+  check,
+  type RunOptions,
+  run,
+  UserMistake,
+} from '../../index.ts';
+import { story } from '../../reports/story/story.ts';
+import { runFileOf } from '../../simulator/run-file.ts';
+import { counterexampleStory } from '../output/counterexample-story.ts';
+import { runVerdictWords, withReportedVerdict } from '../output/run-verdict.ts';
+import { checkVerdictWords } from '../output/words.ts';
+import { replayText } from './replay-file.ts';
+
+declare module 'vitest' {
+  // biome-ignore lint/suspicious/noExplicitAny: it must repeat the declaration of Vitest
+  interface Matchers<T = any> {
+    /** Checks the system. Passes only if every property holds; `unknown` fails too. */
+    toHold(options?: CheckOptions): void;
+    /** Runs the system once. Passes only if no property is violated and the run is not stuck; `unknown` fails too. */
+    toHoldInRun(options: RunOptions): void;
+  }
+}
+
+interface MatcherContext {
+  readonly isNot?: boolean;
+  readonly testPath?: string | undefined;
+}
+
+interface MatcherResult {
+  readonly pass: boolean;
+  message(): string;
+}
+
+const limits = { width: 100, lines: 40 };
+
+function systemIn(received: unknown, matcher: string): AnySystem {
+  if ((received as Partial<AnySystem> | null)?.kind === 'system') return received as AnySystem;
+  throw new UserMistake(
+    `${matcher} takes a system of machines and runs it itself; write expect(system).${matcher}(options)`,
+  );
+}
+
+/** `unknown` fails with and without `not`. */
+const resultOf = (verdict: string, { isNot }: MatcherContext, message: () => string) => ({
+  pass: verdict === 'unknown' ? isNot === true : verdict === 'holds',
+  message,
+});
+
+export const matchers = {
+  toHold(this: MatcherContext, received: unknown, options: CheckOptions = {}): MatcherResult {
+    const system = systemIn(received, 'toHold');
+    const result = check(system, options);
+    return resultOf(result.verdict, this, () => {
+      const violated = result.properties.filter(({ verdict }) => verdict === 'violated');
+      const names = violated.map(({ name }) => `\n  violated: ${name}`).join('');
+      const heading = `${system.name}: ${checkVerdictWords(result, undefined)}${names}`;
+      const file = violated.find(({ counterexample }) => counterexample)?.counterexample;
+      if (file === undefined || !('header' in file)) return heading;
+      const { text } = counterexampleStory(system, file, limits);
+      return `${heading}\n\n${text}\n${replayText(system, file, this.testPath)}`;
+    });
+  },
+
+  toHoldInRun(this: MatcherContext, received: unknown, options: RunOptions): MatcherResult {
+    const system = systemIn(received, 'toHoldInRun');
+    const done = withReportedVerdict(run(system, options));
+    return resultOf(done.verdict, this, () => {
+      const heading = `${system.name}: ${runVerdictWords(done)}`;
+      if (done.verdict !== 'violated') return `${heading}${done.reason ? `: ${done.reason}` : ''}`;
+      const traced = run(system, { ...options, trace: true });
+      return `${heading}\n\n${story(traced, limits)}\n${replayText(system, runFileOf(traced), this.testPath)}`;
+    });
+  },
+};

@@ -1,0 +1,35 @@
+/** The run file of a failing test, and the command that replays it. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import type { AnySystem, RunFile } from '../../index.ts';
+import { shellCommand } from '../arguments/arguments.ts';
+import { runFileText } from '../files/run-file.ts';
+
+const folder = 'violations';
+
+/** The module from which the test imports `system`, which is what the command loads. */
+function moduleOf(testPath: string | undefined): string | undefined {
+  if (testPath === undefined) return undefined;
+  const imports = /import\s*\{[^}]*\bsystem\b[^}]*\}\s*from\s*['"](\.[^'"]+)['"]/g;
+  const [only, another] = readFileSync(testPath, 'utf8').matchAll(imports);
+  if (only?.[1] === undefined || another !== undefined) return undefined;
+  return `./${relative('.', resolve(dirname(testPath), only[1])).replaceAll('\\', '/')}`;
+}
+
+export function replayText(system: AnySystem, file: RunFile, testPath: string | undefined): string {
+  // The command cannot load a variant that the test has made.
+  const module = system.variations.length === 0 ? moduleOf(testPath) : undefined;
+  const text = runFileText({ ...file, header: { ...file.header, system: module ?? system.name } });
+  // Named after its contents, so that it replaces no other run.
+  const hash = createHash('sha256').update(text).digest('hex').slice(0, 8);
+  const path = `${folder}/${system.name.replaceAll(/[^\w-]+/g, '-')}-${hash}.jsonl`;
+  try {
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(path, text);
+  } catch (error) {
+    return `The run file could not be written: ${(error as Error).message}`;
+  }
+  const command = shellCommand(['replay', path, module === undefined ? '--recorded' : '--story']);
+  return `Replay it:\n  npx counterpoint ${command}`;
+}

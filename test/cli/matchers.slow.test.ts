@@ -1,0 +1,67 @@
+/** A failing matcher prints a readable trace, and a command that replays it. */
+import { rmSync } from 'node:fs';
+import { afterAll, expect, test } from 'vitest';
+import { system } from '../../docs/examples/outbox.ts';
+import { matchers } from '../../src/cli/vitest/matchers.ts';
+import { run, variant } from '../../src/index.ts';
+import { started } from '../examples/pages.ts';
+
+expect.extend(matchers);
+
+const dualWrite = { parameters: { publish: 'dual-write' } };
+const written: string[] = [];
+afterAll(() => {
+  for (const path of written) rmSync(path, { force: true });
+});
+
+function failureOf(assertion: () => void) {
+  try {
+    assertion();
+  } catch (error) {
+    const { message } = error as Error;
+    const command = /^ {2}npx counterpoint (.*)$/m.exec(message)?.[1]?.split(' ') ?? [];
+    written.push(...command.slice(1, 2));
+    return { message, command };
+  }
+  throw new Error('the assertion passed');
+}
+
+test('passes for a system that holds', () => {
+  expect(system).toHold();
+  expect(system).toHoldInRun({ seed: 1 });
+  expect(system).not.toHold(dualWrite);
+});
+
+test('a counterexample is told in sentences, and its command replays it', async () => {
+  const { message, command } = failureOf(() => expect(system).toHold(dualWrite));
+  expect(message).toContain('violated: a saved order is picked');
+  expect(message).toContain('orders then crashes');
+  expect(message.split('\n').length).toBeLessThan(25);
+  expect(command.at(-1)).toBe('--story');
+  const { code, printed } = await started(command);
+  expect({ code, printed }).toEqual({
+    code: 1,
+    printed: expect.stringContaining('orders then crashes'),
+  });
+});
+
+test('a run of a variant is shown as it was recorded', async () => {
+  const never = variant(system, 'never', {
+    properties: ({ invariant }) => [
+      invariant('nothing is picked', ({ records }) => records('warehouse').durable.length === 0),
+    ],
+  });
+  const { message, command } = failureOf(() => expect(never).toHoldInRun({ seed: 1 }));
+  expect(message).toContain('warehouse receives ORDER_PLACED from orders');
+  expect(command.at(-1)).toBe('--recorded');
+  expect((await started(command)).printed).toContain('ORDER_PLACED');
+});
+
+test('unknown fails, also with not', () => {
+  expect(failureOf(() => expect(system).toHold({ maxStates: 3 })).message).toContain('unknown');
+  expect(failureOf(() => expect(system).not.toHold({ maxStates: 3 })).message).toContain('unknown');
+});
+
+test('a result in place of the system is rejected', () => {
+  expect(() => expect(run(system, { seed: 1 })).toHold()).toThrow('write expect(system).toHold(');
+});

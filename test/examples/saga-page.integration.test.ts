@@ -1,0 +1,51 @@
+// docs/saga.md: its commands say what the page says, and its excerpts are those of the programs.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type AnySystem, check, reachable, type View, variant } from 'counterpoint';
+import { afterAll, expect, test } from 'vitest';
+import { system } from '../../docs/examples/saga.ts';
+import { blocksOf, commandsOf, readersFolder, root, started } from './pages.ts';
+
+const page = 'docs/saga.md';
+const folder = readersFolder();
+afterAll(() => folder.remove());
+const example = (name: string) => readFileSync(join(root, 'docs/examples', name), 'utf8');
+
+test('the excerpts are in the programs', () => {
+  for (const part of blocksOf(page, 'part')) expect(example('saga.ts')).toContain(part);
+  expect(example('saga.test.ts')).toContain(blocksOf(page, 'saga.test.ts')[0]);
+});
+
+test('the commands succeed, except for the dual write, and print what the page shows', async () => {
+  let all = '';
+  for (const line of commandsOf(page)) {
+    const words = line.split(' ').map((word) => (word === 'report' ? join(folder.file('.keep', ''), '..', word) : word));
+    const { code, printed } = await started(words);
+    expect({ line, code, printed }).toMatchObject({ code: line.includes('dual-write') ? 1 : 0 });
+    all += printed;
+  }
+  for (const says of blocksOf(page, 'says')) expect(all).toContain(says);
+});
+
+test('without the catcher of unknown outcomes a paid order is released, and the short trace has the timeout', async () => {
+  const careless = example('saga.ts').replace(/^.*\.catch\('outcome-unknown'.*\n/m, '');
+  const { code, printed } = await started(['check', folder.file('careless.ts', careless)]);
+  expect(code).toBe(1);
+  expect(printed).toMatch(/a released order is not charged +in every state +violated/);
+  expect(printed).toContain('moments without a fault');
+  expect(printed).toContain('timer of orchestrator/charge-timeout-limit/1 fires');
+});
+
+test('under Raft the check has a second orchestrator ship an order that the first one began', () => {
+  const failsOver = reachable<View>('fails over', ({ all, observed, records }) => {
+    const isShipping = all.some(({ address }) => address === 'orchestrator2/step/order:first:3@2');
+    return observed === true && isShipping && records('ship/desk').durable.length > 0;
+  });
+  const asked = variant(system as AnySystem, 'failover', { properties: [failsOver as never] });
+  const options = {
+    parameters: { engine: 'raft' },
+    timing: 'synchronous',
+    scope: { crashes: 0 },
+  } as const;
+  expect(check(asked as AnySystem, options).verdict).toBe('holds');
+});
