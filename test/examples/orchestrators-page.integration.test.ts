@@ -1,0 +1,136 @@
+// docs/orchestrators.md: its programs run, its commands succeed, its tables are what the program says today.
+import { type AnySystem, check, type OperationMetrics, run } from 'counterpoint';
+import {
+  centralOrchestrator,
+  centralOrchestratorWithoutKeys,
+  distributedOrchestratorSmall,
+} from 'counterpoint/patterns';
+import { afterAll, expect, test } from 'vitest';
+import { happenings } from '../../src/studies/orchestrators/measure-orchestrators.ts';
+import { orchestratorFigures } from '../../src/studies/orchestrators/orchestrator-figures.ts';
+import { detectorNames, suspicionText } from '../../src/studies/orchestrators/orchestrator-page.ts';
+import { checksOf } from './check-table.ts';
+import { expectGenerated, markdownTable } from './generated.ts';
+import { blocksOf, commandsOf, readersFolder, started } from './pages.ts';
+
+const page = 'docs/orchestrators.md';
+const folder = readersFolder();
+afterAll(() => folder.remove());
+
+test.each([
+  ['orchestrator.ts', '1 2 56\n1 2 137\n'],
+  ['policies.ts', '1 1\n'],
+  ['orchestrators.ts', '1 2 1\n2 2 1\n'],
+])('%s runs and prints what it must', async (name, printed) => {
+  const program = folder.file(name, blocksOf(page, name)[0] ?? '');
+  expect(await started([], program)).toEqual({ code: 0, printed });
+});
+
+test.each(commandsOf(page))('%s', async (line) => {
+  const { code, printed } = await started(line.split(' '));
+  expect({ code, printed }).toMatchObject({ code: 0 });
+});
+
+test('the page says what the checker answers about the orchestrator', () => {
+  const table = checksOf(centralOrchestrator as AnySystem, [
+    { parameters: {}, scope: { crashes: 1 } },
+    { parameters: {}, scope: { crashes: 0, loss: true, duplication: true } },
+    { parameters: {}, scope: { crashes: 1, restarts: 0 } },
+    { parameters: {}, scope: { crashes: 1, lostForces: 1 } },
+    { parameters: { effects: 'every' }, scope: { crashes: 0, duplication: true } },
+  ]);
+  expectGenerated(page, 'orchestrator-checks', table);
+});
+
+/** The longest time between two answers, of those that end after a moment. */
+function silenceIn(trace: ReturnType<typeof run>['trace'], afterMs = 0): number {
+  const answers = trace.flatMap(({ atUs = 0, effects }) =>
+    effects.some((one) => one.type === 'mark' && one.name === 'returned') ? [atUs / 1000] : [],
+  );
+  const gaps = answers.map((at, index) => (at < afterMs ? 0 : at - (answers[index - 1] ?? 0)));
+  return Math.max(...gaps);
+}
+
+test('the page says what the loss of the orchestrator stops', () => {
+  const systems = [centralOrchestrator, centralOrchestratorWithoutKeys] as readonly AnySystem[];
+  const rows = systems.flatMap((system) =>
+    Object.entries(system.scenarios ?? {}).map(([scenario, { description }]) => {
+      const { metrics, trace } = run(system, { seed: 1, scenario, trace: true });
+      const { arrived, returned, latency } = metrics.operationsByType.REQUEST as OperationMetrics;
+      const [, variant] = system.name.split('/');
+      return [
+        `\`${scenario}\`${variant === undefined ? '' : ` of \`${variant}\``}`,
+        description,
+        arrived,
+        returned,
+        `${latency.meanMs?.toFixed(0)} ms`,
+        `${latency.maxMs?.toFixed(0)} ms`,
+        `${silenceIn(trace).toFixed(0)} ms`,
+        metrics.ratios['bookings an order']?.toFixed(2) ?? '',
+      ];
+    }),
+  );
+  const times = ['mean time', 'slowest', 'silence', 'bookings an order'];
+  const head = ['scenario', 'what happens', 'orders', 'answered', ...times];
+  expectGenerated(page, 'orchestrator-scenarios', markdownTable(head, rows));
+});
+
+test('the page says what the checker answers about agreement by commitment', () => {
+  const questions = [
+    { coordination: '2pc', timing: 'synchronous', crashes: 0 },
+    { coordination: '2pc', timing: 'synchronous', crashes: 1 },
+    { coordination: '3pc', timing: 'synchronous', crashes: 0 },
+    { coordination: '3pc', timing: 'synchronous', crashes: 1 },
+    { coordination: '3pc', timing: 'asynchronous', crashes: 0 },
+  ] as const;
+  const rows = questions.map(({ coordination, timing, crashes }) => {
+    const { verdict, distinct, properties } = check(distributedOrchestratorSmall as AnySystem, {
+      ...{ parameters: { coordination }, timing, scope: { crashes } },
+    });
+    const violated = properties.filter((one) => one.verdict === 'violated');
+    const found = verdict === 'holds' ? distinct : violated.map(({ name }) => name).join(', ');
+    return [coordination, timing, crashes, verdict, found];
+  });
+  const head = ['coordination', 'timing', 'crashes', 'verdict', 'states, or what is violated'];
+  expectGenerated(page, 'commitment-checks', markdownTable(head, rows));
+});
+
+test('the page says how orchestrators differ when one fails', async () => {
+  const { data, cells } = await orchestratorFigures({
+    ...{ quick: false, seed: 1, runs: 1, progress: () => {} },
+  });
+  expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
+  const says = {
+    nothing: 'nothing',
+    crash: 'who acts is down for 0.5 s',
+    loss: 'who acts is down for good',
+    pause: 'who acts stands still for 0.5 s',
+    cut: 'who acts is cut off from the others for 0.5 s',
+  };
+  const rows = happenings.map((happening) => [
+    says[happening],
+    ...data.rows.map((row) => {
+      const found = row.happenings.find((one) => one.happening === happening);
+      if (found === undefined) return '';
+      if (found.property !== null) return `violates *${found.property}*`;
+      return found.silenceMs === null ? 'for good' : `${found.silenceMs.mean.toFixed(0)} ms`;
+    }),
+  ]);
+  const price = (name: 'messagesPerOrder' | 'forcedWritesPerOrder') =>
+    data.rows.map((row) => row[name].mean.toFixed(0));
+  const table = markdownTable(
+    ['what happens', ...data.rows.map(({ way }) => way)],
+    [
+      ...rows,
+      ['messages an order', ...price('messagesPerOrder')],
+      ['forced writes an order', ...price('forcedWritesPerOrder')],
+      ['states of one order', ...data.rows.map(({ states }) => states)],
+    ],
+  );
+  expectGenerated(page, 'central-or-distributed', table);
+  const suspicions = data.networks.map(({ network, found }) => [
+    network,
+    ...found.map((one) => suspicionText(one)),
+  ]);
+  expectGenerated(page, 'detectors', markdownTable(['heartbeats', ...detectorNames], suspicions));
+});
