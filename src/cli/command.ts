@@ -51,7 +51,7 @@ function rejectEmptyArgument(argv: readonly string[]): void {
   // These two options have their own error message.
   if (before === undefined || before === '--seed' || before === '--crash') return;
   throw new UserMistake(
-    `the word after "${before}" is empty; if it is a variable of the shell, the variable is not set`,
+    `the word after "${before}" is empty; if it is a shell variable, the variable is not set`,
   );
 }
 

@@ -8,13 +8,13 @@ const requiredArguments: Readonly<Record<string, string>> = {
   explore: 'a SYSTEM or a run FILE',
   replay: 'a run FILE, or - for standard input',
   history: 'a history FILE, or - for standard input',
-  workflow: 'a workflow FILE, or a folder with some',
+  workflow: 'a workflow FILE, or a folder of workflows',
   alerts: 'a FILE with alert rules of Prometheus',
   merge: 'the folder that was given to `run --parts`',
 };
 
 const byScope =
-  'a check follows every order of events, with all faults within its scope, as in --scope crashes=1 partitions=1';
+  'a check explores every interleaving, with all faults within its scope, as in --scope crashes=1 partitions=1';
 const byFaults =
   'the faults of a run are those of --scenario, --faults and --crash; `check` has a scope';
 const byLatency = 'latencies decide when the timers of a run fire; `check` has --timing';

@@ -49,8 +49,7 @@ export const actions: Readonly<Record<string, Action>> = {
   },
   random: (session) => {
     const offer = randomOffer(session);
-    if (offer === undefined)
-      return { session, message: 'Nothing can happen, so nothing was drawn.' };
+    if (offer === undefined) return { session, message: 'No step is enabled.' };
     return { session: applyDecision(session, offer.decision) };
   },
 };

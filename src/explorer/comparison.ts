@@ -48,12 +48,12 @@ function entriesOf({ path, loaded }: ExplorerSession) {
 function sentenceOf(same: number, one: readonly string[], other: readonly string[]): string {
   const steps = same === 1 ? 'The first step is' : `The first ${same} steps are`;
   if (one.length === same && other.length === same) return 'Both runs take the same steps.';
-  if (one.length === same) return `${steps} the same; then this run ends, and the other goes on.`;
+  if (one.length === same) return `${steps} the same; then this run ends, and the other continues.`;
   if (other.length === same)
-    return `${steps} the same; then the other run ends, and this one goes on.`;
+    return `${steps} the same; then the other run ends, and this one continues.`;
   const begin = same === 0 ? 'The runs differ from the first step on.' : `${steps} the same.`;
   const isReordered = one.toSorted().join('\n') === other.toSorted().join('\n');
-  return isReordered ? `${begin} Both take the same steps in all, in another order.` : begin;
+  return isReordered ? `${begin} Both take the same steps, in a different order.` : begin;
 }
 
 function labelOf(session: ExplorerSession, index: number): string | undefined {
@@ -155,7 +155,7 @@ export function parseSelectedRun(text: unknown, name: string): RunFile {
     // Not JSON Lines; reported below.
   }
   throw new UserMistake(
-    `${name} is no run file; \`run --trace FILE\` or "Save run file" writes one`,
+    `${name} is not a run file; \`run --trace FILE\` or "Save run file" writes one`,
   );
 }
 

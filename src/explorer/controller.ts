@@ -66,7 +66,7 @@ export class SessionController {
     if (body.version !== this.#version)
       throw new RequestError(
         409,
-        'the session has moved on in another window; this page shows it now',
+        'the session was changed in another window; this page is now up to date',
       );
     try {
       if (search !== undefined) return search(body);
@@ -155,7 +155,7 @@ export class SessionController {
   /** The diagrams of the whole path and of the run beside it. */
   compared(which: 'here' | 'there'): string {
     const { other, path } = this.#session;
-    if (other === undefined) throw new RequestError(404, 'there is no other run beside this one');
+    if (other === undefined) throw new RequestError(404, 'there is no second run to compare with');
     if (this.#pair?.path !== path || this.#pair.other !== other) {
       const { same } = comparisonOf(this.#session, other.session);
       const whole = (one: ExplorerSession) => toReplay({ ...one, position: one.path.length - 1 });

@@ -25,16 +25,16 @@ export const headings: Readonly<Record<Kind, string>> = {
   deliver: 'A message arrives',
   durable: 'A forced write completes',
   choose: 'A process chooses',
-  invoke: 'A client asks',
+  invoke: 'A client sends a request',
   fire: 'A timer fires',
-  restart: 'A node comes back',
-  mend: 'The network is mended',
+  restart: 'A node restarts',
+  mend: 'The partition heals',
   drop: 'A message is lost',
-  duplicate: 'A message arrives, and a copy stays on its way',
+  duplicate: 'A message is duplicated',
   crash: 'A node crashes now',
-  crashWithin: 'A node crashes in the midst of a step',
+  crashWithin: 'A node crashes in the middle of a step',
   cut: 'The network is cut',
-  loseForce: 'A disk says that a write is safe, and it is not',
+  loseForce: 'A disk acknowledges a write without persisting it',
   failWrite: 'A forced write fails',
   loseDisk: 'A disk is lost',
 };
@@ -59,7 +59,7 @@ export function decisionLabel(
 function plainLabel(instance: Instance, before: State, decision: Decision): string {
   switch (decision.type) {
     case 'deliver': {
-      const copy = decision.duplicate === true ? '; a copy stays on its way' : '';
+      const copy = decision.duplicate === true ? '; a copy stays in flight' : '';
       return `${decision.to} receives ${messageInWords(decision.message)} from ${decision.from}${copy}`;
     }
     case 'drop': {
@@ -210,10 +210,10 @@ export function describeStop(stop: Stop, steps: number): string {
   const begin = steps === 0 ? 'Nothing happened' : gone;
   switch (stop) {
     case 'nothing left':
-      return `${begin}: nothing more goes by itself.`;
+      return `${begin}: only faults are enabled now.`;
     case 'seen before':
-      return `${begin}: from here all that goes by itself leads back to states of this path.`;
+      return `${begin}: every further step without a fault returns to a state on this path.`;
     case 'bound':
-      return `${begin}: that is as far as one goes at once. Run on again for more.`;
+      return `${begin}: the step limit is reached. Run on again for more.`;
   }
 }

@@ -21,7 +21,7 @@ const walking = [
 ].join('');
 
 const driving = [
-  button('run-on', 'Run on', 'Goes on without faults until nothing more goes by itself (O)'),
+  button('run-on', 'Run on', 'Takes steps without faults until none leads to a new state (O)'),
   button('random', 'Random step', 'One step drawn by the seed (R)'),
   '<label>seed <input id="seed" size="5" maxlength="100" autocomplete="off"></label>',
   '<a class="button" id="save" href="/run.jsonl" title="Saves the path so far; `replay` reads the file">Save run file</a>',
@@ -30,7 +30,11 @@ const driving = [
     'Link to this run',
     'Puts the path so far into the address of this page, and copies it',
   ),
-  button('return', 'Back to the file’s path', 'To where this path left the one of the file'),
+  button(
+    'return',
+    'Back to the file’s path',
+    'To the step at which this path left the file’s path',
+  ),
 ].join('');
 
 const switches = [
@@ -45,7 +49,7 @@ const keys =
   '<kbd>R</kbd> random step, <kbd>F</kbd> find a violation, <kbd>N</kbd> to what can happen next.</p>';
 
 const searching =
-  '<button type="button" id="find" title="Looks at every run that goes on from this state (F)">Find a violation from here</button>' +
+  '<button type="button" id="find" title="Searches every run that continues from this state (F)">Find a violation from here</button>' +
   '<label>of <select id="question"></select></label>' +
   '<button type="button" id="stop" hidden>Stop</button>';
 
@@ -134,7 +138,7 @@ ${comparison}
 ${region('next', 'What can happen next', '<div id="offers"></div>')}
 ${region('diagram', 'Space-time diagram', `<p class="zoom">${zooming}</p><div class="scroll" id="drawing" tabindex="0" role="region" aria-label="Diagram, scrolls"><div id="heads" aria-hidden="true"><img alt="" id="names"></div><img alt="" id="picture"></div>`)}
 ${region('machine', 'Statechart', '<p id="live" role="status"></p><div class="scroll" id="chart" tabindex="0" role="region" aria-label="Statechart, scrolls"></div>')}
-${region('state', 'The state', '<p id="cuts"></p><div id="nodes"></div><h3>On the way</h3><ul id="flight"></ul>')}
+${region('state', 'The state', '<p id="cuts"></p><div id="nodes"></div><h3>Messages in flight</h3><ul id="flight"></ul>')}
 ${region('path', 'The path so far', '<ol id="history"></ol>')}
 ${region('properties', 'Properties', '<ul id="judgements"></ul>')}
 ${region('story', 'The story so far', '<div id="telling"></div>')}

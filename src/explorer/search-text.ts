@@ -35,13 +35,13 @@ export function notesOf(result: CheckResult): readonly string[] {
   const why =
     verdict === 'violated' ? 'the search ended at the first violation' : 'the search ended early';
   const copies = scope?.copies ?? 1;
-  const advice = properties.length > 1 ? ' Choose one of them to ask about it alone.' : '';
+  const advice = properties.length > 1 ? ' Select one of them to check it alone.' : '';
   return [
     ...(open.length === 0 ? [] : [`Not decided, since ${why}: ${open.join(', ')}.${advice}`]),
     ...(notAsked.length === 0
       ? []
       : [
-          `Not asked, being claimed only under another timing or where nothing fails: ${notAsked.join(', ')}.`,
+          `Not checked, because claimed only under another timing or without faults: ${notAsked.join(', ')}.`,
         ]),
     ...(merged && verdict !== 'violated'
       ? [
@@ -76,7 +76,7 @@ function propertyResult(property: CheckedProperty, position: number): PropertyRe
         };
   if (verdict === 'violated')
     return { ...common, status: 'violated', ...violation(kind, run, position) };
-  const note = exercised ? '' : 'from here on it says nothing, since its premise does not occur';
+  const note = exercised ? '' : 'it holds vacuously from here, since its premise never occurs';
   return { ...common, status: 'holds', word: 'no run from here violates it', note };
 }
 
@@ -98,7 +98,7 @@ function violation(
       loopsFrom >= last
         ? 'nothing more happens then'
         : `${loopsFrom + 1 === last ? `step ${last} then repeats` : `steps ${loopsFrom + 1} to ${last} then repeat`} forever`;
-    return { word: 'can be violated', note: `by a run without an end: ${way}; ${forever}` };
+    return { word: 'can be violated', note: `by an infinite run: ${way}; ${forever}` };
   }
   return steps === 0
     ? { word: 'violated here', note: 'no further step is needed' }
@@ -126,7 +126,7 @@ export function describeResult(result: CheckResult, position: number, isAhead: b
     const way = `${worst.name} can be violated: ${describePath(run, position)}.`;
     return isAhead ? `${way} Forward ▶ goes that way.` : way;
   }
-  if (asked === 0) return 'Nothing was asked: no property is claimed after this path.';
+  if (asked === 0) return 'Nothing to check: no property is claimed after this path.';
   if (result.verdict === 'unknown')
     return `Not known: ${states} were searched and no violation was found among them, but not every state that can follow was visited.`;
   const what = asked === 1 ? (result.properties[0]?.name ?? '') : 'a property';

@@ -125,7 +125,7 @@ function requestHandler(controller: SessionController) {
       case 'POST':
         return await write(path, request);
       default:
-        throw new RequestError(405, `${request.method} is not understood here; use GET or POST`);
+        throw new RequestError(405, `${request.method} is not supported; use GET or POST`);
     }
   };
 }
@@ -137,7 +137,7 @@ function rejectCrossSite({ headers }: IncomingMessage, port: number): void {
     throw new RequestError(403, `this page is at 127.0.0.1:${port} only`);
   const { origin } = headers;
   if (origin !== undefined && !own.some((host) => origin === `http://${host}`))
-    throw new RequestError(403, 'requests of other pages are refused');
+    throw new RequestError(403, 'cross-origin requests are rejected');
 }
 
 const maxBodyBytes = 16_384;
@@ -162,7 +162,7 @@ async function bodyOf(
   try {
     body = JSON.parse(Buffer.concat(chunks).toString('utf8'));
   } catch {
-    throw new RequestError(400, 'the body is no JSON');
+    throw new RequestError(400, 'the body is not valid JSON');
   }
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw new RequestError(400, 'the body must be an object, such as {"version":0,"offer":0}');

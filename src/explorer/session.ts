@@ -154,7 +154,7 @@ function createSession(
 function steppable(asked: Timing | undefined, declared: Timing): UntimedTiming {
   if (asked === 'timed')
     throw new UserMistake(
-      'the timing is timed, under which one cannot step by hand; step under asynchronous or synchronous timing, or check it',
+      'the explorer does not support timed timing; use asynchronous or synchronous timing, or `check`',
     );
   return asked ?? (declared === 'timed' ? 'asynchronous' : declared);
 }
@@ -217,7 +217,9 @@ export function jumpTo(session: ExplorerSession, position: number): ExplorerSess
 export function returnToFile(session: ExplorerSession): ExplorerSession {
   const { loaded, path, position } = session;
   if (loaded === undefined)
-    throw new UserMistake('this session did not begin with a run file, so there is no path of one');
+    throw new UserMistake(
+      'this session did not begin with a run file, so there is no path to return to',
+    );
   const left = commonPrefixLength(path, loaded.path);
   return { ...session, path: loaded.path, position: Math.min(position, left) };
 }

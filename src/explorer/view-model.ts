@@ -107,7 +107,7 @@ function endingOf({ instance, path, position }: ExplorerSession) {
     return { kind: 'settled', words: `Settled: ${settledWords(view)}.` };
   const reason: string | undefined = blocked?.(view);
   if (reason !== undefined) return { kind: 'blocked', words: `Blocked: ${reason}.` };
-  return { kind: 'open', words: 'Not settled: something is still under way.' };
+  return { kind: 'open', words: 'Not settled: work is still in progress.' };
 }
 
 function nodeView(session: ExplorerSession, definition: NodeDefinition) {

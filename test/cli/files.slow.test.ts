@@ -89,7 +89,7 @@ describe('run files', () => {
       { type: 'restart', node: 'a', tail: 1.5 },
       'decision.tail is 1.5; it must be a whole number, zero or more',
     ],
-    [{ type: 'crash', node: 'a', now: 1 }, 'decision.now is no known field; leave it out'],
+    [{ type: 'crash', node: 'a', now: 1 }, 'decision.now is not a known field; remove it'],
     [{ type: 'cut', links: [['a']] }, 'decision.links[0][1] is missing'],
     [
       { type: 'drop', from: 'a', to: 'b', message: { type: 'X' }, cause: 'los' },
@@ -196,7 +196,7 @@ test('a file that was copied with the code fence of Markdown says so, whatever i
     'run two-phase-commit --seed 1 --faults -',
   ]) {
     const { code, err } = await counterpoint(words(line), { readInput });
-    expect(err).toMatch(/^standard input begins with ```, which marks code in Markdown; take out/);
+    expect(err).toMatch(/^standard input begins with ```, a Markdown code fence; remove/);
     expect(code).toBe(2);
   }
 });

@@ -107,7 +107,7 @@ describe('fuzz', () => {
         );
       });
       expect(said).toMatch(/1 failed/);
-      expect(said).toContain('nobody commits, as fuzzing broke it');
+      expect(said).toContain('nobody commits, found by fuzzing');
       expect(said).toMatch(/\+ +"verdict": "violated"/);
     } finally {
       own.remove();

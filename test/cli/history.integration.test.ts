@@ -164,7 +164,7 @@ const wrong: readonly (readonly [string, RegExp])[] = [
   ['history %/good.edn --model registre', /unknown model "registre"; did you mean "register"\?/],
   ['history %/good.edn --model constructor', /unknown model "constructor"; known are register, kv/],
   ['history %/good.edn --model %/missing.ts', /missing.ts cannot be read: there is no such file/],
-  ['history %/good.edn --model %/note.txt', /note.txt is no module; a model is in a file/],
+  ['history %/good.edn --model %/note.txt', /note.txt is not a module; a model is in a file/],
   ['history %/good.edn --model %/nothing.ts', /does not export `model` \(it exports mine\)/],
   ['history %/good.edn --model %/no-step.mjs', /the model of .*no-step.mjs has no function step/],
   ['history %/good.edn --model %/number.mjs', /model "x": step returned number for write\(1\)/],

@@ -54,7 +54,7 @@ test.each([
   ['[1]\n[2]', ' is no JSON at line 2, column 1: the value has ended, and [ follows'],
   ['[\n{"a":1,\n"a":2}]', ', line 3, column 1: the key "a" is given twice; keep one of them'],
   ['[9007199254740993]', ', line 1, column 2: 9007199254740993 would be read as 9007199254740992;'],
-  ['['.repeat(100_000), ', line 1, column 501: it nests more than 500 deep'],
+  ['['.repeat(100_000), ', line 1, column 501: it is nested more than 500 deep'],
 ])('mistake %# is told with its line and column', (text, says) => {
   expect(() => jsonOf(text, 'x')).toThrow(`x${says}`);
 });

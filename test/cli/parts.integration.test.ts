@@ -126,7 +126,7 @@ describe('the parts of many runs', () => {
     writeFileSync(second, readFileSync(first));
     expect(await counterpoint(words('merge whole'), here)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('block-000001.json is no block of the runs in runs.json'),
+      err: expect.stringContaining('block-000001.json is not a block of the runs in runs.json'),
     });
   });
 

@@ -28,7 +28,7 @@ describe('demo', () => {
   test('replaces no file of somebody else', async () => {
     const { code, err } = await counterpoint(['demo', '--out', 'taken.test.ts'], place);
     expect(code).toBe(2);
-    expect(err).toContain('taken.test.ts is there already');
+    expect(err).toContain('taken.test.ts already exists');
     expect(readFileSync(folder.file('taken.test.ts'), 'utf8')).toBe('mine');
   });
 });

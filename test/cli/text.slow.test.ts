@@ -66,7 +66,7 @@ describe('what is in no known encoding is refused with its place', () => {
       /^x ends within a character/,
     ],
     ['UTF-32', Buffer.from('[\0\0\0]\0\0\0'), /^x is in UTF-32 or no text/],
-    ['lines in UTF-16 behind others', Buffer.from('[1\n,\0\n\0'), /^x is no text at line 2, /],
+    ['lines in UTF-16 behind others', Buffer.from('[1\n,\0\n\0'), /^x is not text at line 2, /],
     ['half of a pair in UTF-16', Buffer.from('["\uD800"]', 'utf16le'), /^x is UTF-16 with half/],
     ['a zip archive', Buffer.from('PK\x03\x04...'), /^x is compressed with zip/],
     ['gzip in gzip', gzipSync(whole), /^x is compressed with gzip twice/],

@@ -193,7 +193,7 @@ describe('a workflow file stands where a system does', () => {
     for (const words of ['run order.bpmn --seed 1', 'fuzz order.bpmn', 'explore order.bpmn'])
       expect(await counterpoint(words.split(' '), { cwd: folder.path })).toMatchObject({
         code: 2,
-        err: expect.stringMatching(/^order\.bpmn is in BPMN, .*`check order\.bpmn` follows every/),
+        err: expect.stringMatching(/^order\.bpmn is in BPMN, .*`check order\.bpmn` explores every/),
       });
     folder.remove();
     expect(out).not.toMatch(/(Event|Gateway|Activity|Flow|Process)_|[{}]/);

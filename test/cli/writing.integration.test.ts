@@ -70,7 +70,7 @@ test.each([
     'run two-phase-commit --seed 1 --trace a.txt --export mermaid a.txt',
     '--export a.txt would overwrite --trace a.txt',
   ],
-  ['compare two-phase-commit --quick --out .', 'index.html is there and was not written by'],
+  ['compare two-phase-commit --quick --out .', 'index.html already exists and was not written by'],
 ])('counterpoint %s is refused, and every file is as it was', async (line, says) => {
   const before = readdirSync(folder.path).map((name) => readFileSync(folder.file(name), 'utf8'));
   const { code, err } = await counterpoint(words(line), place);

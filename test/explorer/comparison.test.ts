@@ -78,8 +78,8 @@ test('a page takes the text of a run file, and refuses others', () => {
     controller.act('compare', {
       ...{ version: controller.finding().version, run: text, name: '<b>x</b>.jsonl' },
     });
-  expect(() => compare('{}')).toThrow('<b>x</b>.jsonl is no run file');
-  expect(() => compare(`${runFileText(crash)}x`)).toThrow('is no run file');
+  expect(() => compare('{}')).toThrow('<b>x</b>.jsonl is not a run file');
+  expect(() => compare(`${runFileText(crash)}x`)).toThrow('is not a run file');
   const { comparison } = compare(runFileText(crash));
   expect(comparison?.name).toBe('<b>x</b>.jsonl');
   expect(controller.compared('there')).toContain('&lt;b&gt;x');

@@ -81,8 +81,8 @@ describe('explore', () => {
 
   test.each([
     ['two-phase-comit', /^unknown system "two-phase-comit"; did you mean "two-phase-commit"\?$/],
-    ['counter.ts', /is an abstract system, which makes no decisions.*use `check`$/],
-    ['no.txt', /^no\.txt line 1 is no run file/],
+    ['counter.ts', /is an abstract system, which has no decisions.*use `check`$/],
+    ['no.txt', /^no\.txt line 1 is not a run file/],
     ['none.jsonl', /^none\.jsonl cannot be read: there is no such file or folder$/],
     ['two-phase-commit --port x', /^--port is "x"; it must be a whole number from 0/],
     ['two-phase-commit --port 70000', /^--port is "70000"/],

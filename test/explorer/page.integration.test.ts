@@ -176,7 +176,7 @@ describe.skipIf(!isThere)('the page', () => {
     await page.locator('.ahead').click();
     await position(page, 'step 1 of');
     await choose(page, 'p1 crashes');
-    await page.getByText('This path has left that of the file after step 1.').waitFor();
+    await page.getByText('This path left the file’s path after step 1.').waitFor();
     await page.getByRole('button', { name: 'Back to the file’s path' }).click();
     await position(page, `step 1 of ${recorded.trace.length}`);
     expect(errors).toEqual([]);
@@ -200,7 +200,7 @@ describe.skipIf(!isThere)('the page', () => {
     await page.locator('.group.fault').first().waitFor({ state: 'detached' });
     await servers.at(-1)?.close();
     await page.locator('#random').click();
-    await page.getByText('The explorer no longer answers').waitFor();
+    await page.getByText('The explorer is not responding').waitFor();
     await page.close();
   });
 });

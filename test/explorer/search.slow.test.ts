@@ -151,7 +151,7 @@ test('a run without an end shows where it repeats', async () => {
   }) as AnySystem;
   const page = pageOn(system, {});
   const found = await page.find();
-  expect(found?.answers[0]?.note).toMatch(/by a run without an end: .* repeat.* forever/);
+  expect(found?.answers[0]?.note).toMatch(/by an infinite run: .* repeat.* forever/);
   expect(page.controller.state().history.filter(({ beginsCycle }) => beginsCycle)).toHaveLength(1);
 });
 

@@ -39,9 +39,9 @@ test('are refused where a path leads to no number, with the nearest', () => {
   const asked = (of: string) => () =>
     run(withRatios({ bad: { of, per: 'operations.arrived' } }), { seed: 1, ...short });
   expect(asked('operations.arived')).toThrow(
-    'ratio "bad": "operations.arived" is no figure of a run\'s metrics; did you mean "arrived"?',
+    'ratio "bad": "operations.arived" is not a metric of a run; did you mean "arrived"?',
   );
-  expect(asked('operations')).toThrow('"operations" is no figure');
-  expect(asked('operations.latency.meanMs.x')).toThrow('is no figure');
-  expect(asked('nothing.at.all')).toThrow('is no figure');
+  expect(asked('operations')).toThrow('"operations" is not a metric');
+  expect(asked('operations.latency.meanMs.x')).toThrow('is not a metric');
+  expect(asked('nothing.at.all')).toThrow('is not a metric');
 });

@@ -35,7 +35,7 @@ export function drawing(typed: string): string {
   const [format] = /\.(png|jpe?g|gif|webp|pdf)$/i.exec(typed) ?? [];
   if (format === undefined) return typed;
   throw new UserMistake(
-    `--picture is "${typed}"; pictures are drawn as SVG, so let the name end in .svg`,
+    `--picture is "${typed}"; pictures are SVG, so use a name that ends in .svg`,
   );
 }
 
@@ -91,7 +91,7 @@ export function crashRequest(typed: string, forMs: number | undefined): CrashReq
     return refuse(`"${moment}" is neither before nor after`);
   const count = Number(nth);
   if (!/^\d+$/.test(nth) || !Number.isSafeInteger(count) || count < 1)
-    return refuse(`"${nth}" is no number of occurrences, which are counted from 1`);
+    return refuse(`"${nth}" is not an occurrence number, which counts from 1`);
   const name = message.join(':');
   if (name === '') return refuse('the message is missing');
   const point = { moment, nth: count, message: name } as const;

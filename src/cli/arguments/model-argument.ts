@@ -26,7 +26,7 @@ export async function namedModel(typed: string, cwd: string): Promise<NamedModel
   });
   if (!isModule)
     throw new UserMistake(
-      `${typed} is no module; a model is in a file that ends in .ts, .mts, .js or .mjs and exports \`model\``,
+      `${typed} is not a module; a model is in a file that ends in .ts, .mts, .js or .mjs and exports \`model\``,
     );
   assertUtf8Module(source, typed);
   const module = createHash('sha256').update(source).digest('hex');

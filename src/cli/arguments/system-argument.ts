@@ -43,7 +43,7 @@ export function machinesOf({ typed, system }: NamedSystem): AnySystem {
 export function rejectBpmn(typed: string): void {
   if (!isWorkflowFile(typed)) return;
   throw new UserMistake(
-    `${typed} is in BPMN, which does not say how long steps take or how often they fail, so there are no single runs of it; \`check ${typed}\` follows every way through the process`,
+    `${typed} is in BPMN, which does not say how long steps take or how often they fail, so there are no single runs of it; \`check ${typed}\` explores every path through the process`,
   );
 }
 
@@ -97,7 +97,7 @@ export async function exportsOf(
   });
   if (!isModule(typed))
     throw new UserMistake(
-      `${typed} is no module; a system is a file that ends in .ts, .mts, .js or .mjs and exports \`system\`, or a workflow file (.json, .yaml, .bpmn)`,
+      `${typed} is not a module; a system is a file that ends in .ts, .mts, .js or .mjs and exports \`system\`, or a workflow file (.json, .yaml, .bpmn)`,
     );
   assertUtf8Module(source, typed);
   const module = await moduleHash(path, source);
@@ -141,7 +141,7 @@ async function systemOf(
   };
   if ((kind !== 'system' && kind !== 'transition-system') || !Array.isArray(properties))
     throw new UserMistake(
-      `${typed} exports a \`system\` that is no system; make it with defineSystem or defineTransitionSystem`,
+      `${typed} exports a \`system\` that is not a system; create it with defineSystem or defineTransitionSystem`,
     );
   return system as AnySystem | AnyTransitionSystem;
 }

@@ -75,5 +75,5 @@ async function assertReplaceable(out: string, io: Io): Promise<void> {
   if (!(await exists(out, io))) return;
   const before = await readFile(resolve(io.cwd, out), 'utf8').catch(() => '');
   if (!before.trimEnd().endsWith(mark))
-    throw new UserMistake(`${out} is there already; name another file with --out`);
+    throw new UserMistake(`${out} already exists; name another file with --out`);
 }

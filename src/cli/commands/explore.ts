@@ -95,7 +95,7 @@ async function openArgument(typed: string, given: ExploreArguments, io: Io): Pro
   }
   if (given.set !== undefined)
     throw new UserMistake(
-      `--set is for a SYSTEM; ${typed} is a run file, which says its parameters`,
+      `--set is for a SYSTEM; ${typed} is a run file, which has its own parameters`,
     );
   const file = await readRunFile(typed, io);
   const named = await systemOfFile(file, typed, io);
@@ -147,7 +147,7 @@ function startSession(
   if (system.kind === 'transition-system') {
     rejectBpmn(typed);
     throw new UserMistake(
-      `"${typed}" is an abstract system, which makes no decisions that one could step through; use \`check\``,
+      `"${typed}" is an abstract system, which has no decisions to step through; use \`check\``,
     );
   }
   try {
@@ -176,7 +176,7 @@ async function isRunFile(typed: string, { cwd }: Io): Promise<boolean> {
 
 function timingOf(typed: string | undefined): Timing | undefined {
   if (typed === undefined || typed === 'asynchronous' || typed === 'synchronous') return typed;
-  const but = typed === 'timed' ? ', since one steps without a clock' : '';
+  const but = typed === 'timed' ? ', since the explorer has no clock' : '';
   throw new UserMistake(
     `--timing is "${typed}"; it must be asynchronous (timers fire at any moment) or synchronous${but}`,
   );

@@ -14,7 +14,7 @@ export function exportTarget(words: readonly string[]): { readonly file: string 
     throw new UserMistake(`--export is "${format}"; it must be promela, which is for Spin`);
   if (more.length > 0)
     throw new UserMistake(
-      `--export promela takes one file and was given ${[file, ...more].join(' and ')}; SYSTEM stands before the options`,
+      `--export promela takes one file and was given ${[file, ...more].join(' and ')}; put SYSTEM before the options`,
     );
   return { file };
 }
@@ -34,7 +34,7 @@ export async function exportCommand(
   const model = await makeModel();
   if (model === undefined) {
     io.err(
-      `unknown: the budget was spent before every state was visited, and a model with holes in its tables is worth nothing; raise --max-states or --max-seconds, or narrow the scope\n`,
+      `unknown: the budget ran out before every state was visited, so the model would be incomplete; raise --max-states or --max-seconds, or narrow the scope\n`,
     );
     return 3;
   }
@@ -54,8 +54,7 @@ function exportText(
   file: string,
   io: Io,
 ): string {
-  const more =
-    extraStates === 0 ? '' : ', and one more, in which no start has been chosen yet, for Spin';
+  const more = extraStates === 0 ? '' : ', plus one for Spin, before an initial state is chosen';
   return [
     wrapped(`Written to ${file}: a model with ${grouped(distinct)} states${more}.`, io.width),
     ...leftOut.map(({ name, reason }) => wrapped(`Left out: ${name}; ${reason}.`, io.width)),

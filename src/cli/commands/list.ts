@@ -138,10 +138,10 @@ function overview(entries: readonly Entry[], io: Io): string {
   return [
     ...rows,
     '\n',
-    line('(+2) counts variants. What there is more, with `list` before it:'),
-    line('SYSTEM: all of one system, with its variants, parameters, scenarios and properties'),
+    line('(+2) counts variants. For more, run `list` with one of:'),
+    line('SYSTEM: one system in detail, with its variants, parameters, scenarios and properties'),
     line('presets: faults by name, for --faults'),
-    line(`calibration: ${published} published models, by which the checker is measured`),
+    line(`calibration: ${published} published models that validate the checker`),
   ].join('');
 }
 

@@ -11,7 +11,7 @@ import { valid } from './valid.ts';
 
 const configName = 'counterpoint.config.json';
 
-const name = v.pipe(v.string(), v.nonEmpty('a text that is not empty'));
+const name = v.pipe(v.string(), v.nonEmpty('a non-empty string'));
 
 const schemaFor = (rules: readonly string[]) =>
   v.strictObject({

@@ -7,7 +7,7 @@ import type { Decision, Loops, RunFooter, RunHeader, Schedule, Workload } from '
 import { isRecord } from '../../model/data/forms.ts';
 import type { RecordedResult } from '../../model/relation/trace.ts';
 
-const name = v.pipe(v.string('a text'), v.nonEmpty('a text that is not empty'));
+const name = v.pipe(v.string('a text'), v.nonEmpty('a non-empty string'));
 const text = v.string('a text');
 const anyNumber = v.number('a number');
 const duration = 'a number of milliseconds, zero or more';
@@ -60,7 +60,7 @@ const decision = v.variant('type', [
   v.strictObject({ type: v.literal('mend'), links: v.exactOptional(links) }),
 ]) satisfies v.GenericSchema<unknown, Decision>;
 
-const parameter = v.union([v.string(), v.number(), v.boolean()], 'a text, a number or a boolean');
+const parameter = v.union([v.string(), v.number(), v.boolean()], 'a string, a number or a boolean');
 const seedMessage = 'a whole number or a text';
 const seed = v.union(
   [v.pipe(v.number(), v.safeInteger(seedMessage)), v.pipe(v.string(), v.nonEmpty(seedMessage))],

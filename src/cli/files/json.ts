@@ -32,7 +32,7 @@ function parsed(
   const open: Set<string>[] = [];
   const enter = (line: number, character: number): void => {
     open.push(new Set());
-    if (open.length > maxDepth) refuse(line, character, `it nests more than ${maxDepth} deep`);
+    if (open.length > maxDepth) refuse(line, character, `it is nested more than ${maxDepth} deep`);
   };
   const leave = (): void => {
     open.pop();
@@ -57,7 +57,7 @@ function parsed(
         refuse(
           line,
           character,
-          `${digits} would be read as ${value}; write it as a text, in quotes`,
+          `${digits} would be read as ${value}; write it as a string, in quotes`,
         );
     },
     onError(code, offset, length, line, character) {

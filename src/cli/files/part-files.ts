@@ -134,7 +134,7 @@ function partsIn(folder: string, text: string, place: Place): Parts {
       const runs = Math.min(blockSize, asked - block * blockSize);
       if (content.runs !== runs)
         throw new UserMistake(
-          `${path} is no block of the runs in ${headerFile}; delete it and make it again with the same command`,
+          `${path} is not a block of the runs in ${headerFile}; delete it and make it again with the same command`,
         );
       return content as unknown as Block;
     },

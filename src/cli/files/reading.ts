@@ -28,7 +28,7 @@ export async function readText(path: string, place: Place): Promise<string> {
   // No supported format starts with a code fence, but text copied from a web page or a chat may.
   if (/^\s*```/.test(text))
     throw new UserMistake(
-      `${sourceOf(path)} begins with \`\`\`, which marks code in Markdown; take out that line and the \`\`\` at the end`,
+      `${sourceOf(path)} begins with \`\`\`, a Markdown code fence; remove that line and the \`\`\` at the end`,
     );
   return text;
 }
@@ -85,12 +85,12 @@ const reasons: Readonly<Record<string, string>> = {
   EPERM: 'permission denied',
   EROFS: 'the disk is read-only',
   ENOSPC: 'the disk is full',
-  EDQUOT: 'the disk space that you may use is full',
+  EDQUOT: 'your disk quota is exceeded',
   EFBIG: 'the file would be too large',
   ENAMETOOLONG: 'the name is too long',
-  ELOOP: 'its links lead back to themselves',
+  ELOOP: 'it is a loop of symbolic links',
   EBUSY: 'another program uses it',
   EMFILE: 'too many files are open',
   EIO: 'the disk failed',
-  ERR_FS_FILE_TOO_LARGE: 'it has more than 2 GB',
+  ERR_FS_FILE_TOO_LARGE: 'it is larger than 2 GB',
 };

@@ -83,6 +83,6 @@ async function assertReplaceable(files: readonly string[], place: Place): Promis
   for (const file of files)
     if (await exists(file, place))
       throw new UserMistake(
-        `${file} is there and was not written by \`compare\`; name another folder with --out`,
+        `${file} already exists and was not written by \`compare\`; name another folder with --out`,
       );
 }

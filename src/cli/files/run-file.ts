@@ -64,12 +64,12 @@ function valueIn({ text, what }: Line): unknown {
 function headerOf(line: Line, source: string): RunFile['header'] {
   if (!/^[\s\uFEFF]*\{/.test(line.text))
     throw new UserMistake(
-      `${line.what} is no run file: it starts with ${JSON.stringify(line.text.slice(0, 30))}`,
+      `${line.what} is not a run file: it starts with ${JSON.stringify(line.text.slice(0, 30))}`,
     );
   const head = valueIn(line);
   if (!isRecord(head) || head.counterpoint !== 'run')
     throw new UserMistake(
-      `${source} is no run file: its first line is not a header with "counterpoint":"run"; \`run SYSTEM --seed 1 --trace FILE\` writes one`,
+      `${source} is not a run file: its first line is not a header with "counterpoint":"run"; \`run SYSTEM --seed 1 --trace FILE\` writes one`,
     );
   if (head.version !== 1)
     throw new UserMistake(

@@ -23,7 +23,7 @@ export function textOf(given: Uint8Array, source: string): string {
   const zero = text.indexOf('\0');
   if (zero >= 0)
     refuse(
-      `is no text at line ${lineAt(text, zero)}, which has a zero byte: it is damaged, or partly in UTF-16 (as >> of PowerShell adds lines); write it anew as UTF-8`,
+      `is not text at line ${lineAt(text, zero)}, which has a zero byte: it is damaged, or partly in UTF-16 (as >> of PowerShell adds lines); save it again as UTF-8`,
     );
   // Some old programs end lines with a carriage return only.
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
@@ -40,7 +40,7 @@ export function assertUtf8Module(bytes: Uint8Array, source: string): void {
 
 type Reject = (what: string) => never;
 
-const limit = `the most that is read is ${Math.floor(constants.MAX_STRING_LENGTH / 2 ** 20)} MB of text`;
+const limit = `the limit is ${Math.floor(constants.MAX_STRING_LENGTH / 2 ** 20)} MB of text`;
 
 /** The magic numbers of other compression formats. */
 const archives = [

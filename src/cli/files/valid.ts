@@ -25,7 +25,7 @@ function describeIssue(issue: v.BaseIssue<unknown>, what: string): string {
     '',
   );
   const where = field === '' ? what : `${what}: ${field}`;
-  if (issue.expected === 'never') return `${where} is no known field; leave it out`;
+  if (issue.expected === 'never') return `${where} is not a known field; remove it`;
   if (issue.received === 'undefined' && path.length > 0) return `${where} is missing`;
   const words = issue.expected?.match(/"[^"]*"/g)?.map((word) => word.slice(1, -1)) ?? [];
   if (words.length > 1 && typeof issue.input === 'string')

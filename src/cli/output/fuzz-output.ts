@@ -105,7 +105,7 @@ function violationText(
     ),
     ...one.faults.map((fault) => wrapped(`- ${faultClause(fault)}`, width, 2, 2)),
     `${one.story.trimEnd()}\n`,
-    ...(one.error === undefined ? [] : [wrapped(`Then this is thrown: ${one.error}`, width)]),
+    ...(one.error === undefined ? [] : [wrapped(`Then it throws: ${one.error}`, width)]),
     '\n',
     steppingText({ file: one.file, command: details.command }, details.io),
     'A test to keep:\n\n',

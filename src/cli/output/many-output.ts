@@ -76,7 +76,7 @@ export function manyText(
     ...(against ? againstText(many, against, io) : []),
     many.runs === 0
       ? ''
-      : `\n${wrapped(`Intervals are of 95 %. Digest of all runs: ${many.digest}`, width)}`,
+      : `\n${wrapped(`Confidence intervals are 95 %. Digest of all runs: ${many.digest}`, width)}`,
   ].join('');
 }
 
@@ -181,7 +181,10 @@ function outcomeTable(
         )
       : '',
     unreached > 0
-      ? wrapped(`In ${unreached} of ${counted(runs, 'run')} a crash point never came.`, io.width)
+      ? wrapped(
+          `In ${unreached} of ${counted(runs, 'run')} a crash point was never reached.`,
+          io.width,
+        )
       : '',
   ].join('');
 }
@@ -207,7 +210,7 @@ function figureTable(figures: ManyRuns['figures'], io: Io): string {
       one.min === one.max ? '' : `${figure(one.min)} to ${figure(one.max)}`,
       grouped(one.n),
     ]);
-  return table(['figure of a run', 'mean', 'interval', 'range', 'runs'], rows, io);
+  return table(['metric per run', 'mean', 'interval', 'range', 'runs'], rows, io);
 }
 
 function interval({ low, high, min, max }: Estimate): string {
@@ -256,9 +259,9 @@ function againstText(one: ManyRuns, { many, differences }: Against, io: Io): rea
     outcomeTable(many, io),
     '\n',
     rows.length === 0
-      ? 'No figure differs in any pair of runs.\n'
+      ? 'No metric differs in any pair of runs.\n'
       : table(
-          ['figure of a run', one.system, many.system, 'difference', 'interval', 'pairs'],
+          ['metric per run', one.system, many.system, 'difference', 'interval', 'pairs'],
           rows,
           io,
         ),

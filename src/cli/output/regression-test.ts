@@ -27,7 +27,7 @@ export function regressionTest(
     `import { expect, test } from 'vitest';`,
     ...(system === undefined ? [] : ['', system]),
     '',
-    `test(${quoted(`${property}, as fuzzing broke it`)}, () => {`,
+    `test(${quoted(`${property}, found by fuzzing`)}, () => {`,
     `  const { verdict, properties } = run(system, ${JSON.stringify(options, undefined, 2).replaceAll('\n', '\n  ')});`,
     `  expect({ verdict, broken: properties.filter((one) => one.verdict === 'violated') }).toEqual({`,
     `    verdict: 'holds',`,

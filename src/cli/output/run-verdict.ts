@@ -74,5 +74,5 @@ function unansweredClause(
 function unexercisedClause(properties: readonly PropertyVerdict[]): string {
   return properties.some(({ exercised }) => exercised)
     ? ''
-    : '; this says nothing, since the premise of no property occurred';
+    : '; it holds vacuously, since no premise occurred';
 }

@@ -46,8 +46,7 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
     if (typeof ended === 'number') return ended;
     // A line of progress may be unfinished.
     if (isLive) io.err('\r\u001b[K');
-    if (soFar === undefined || ended === 'memory')
-      io.err(`there is no answer: ${stopWords[ended]}\n`);
+    if (soFar === undefined || ended === 'memory') io.err(`no result: ${stopWords[ended]}\n`);
     else io.out(soFar);
     return 3;
   } finally {

@@ -58,7 +58,7 @@ export function drawFinding(page: Page, { finding }: PageState): void {
       el('span', { class: `status ${status}` }, [word]),
       note && el('span', { class: 'faint' }, [` – ${note}`]),
       hasRun &&
-        button({ class: 'small', 'data-key': `show ${name}` }, ['Put it on the path'], () =>
+        button({ class: 'small', 'data-key': `show ${name}` }, ['Show on the path'], () =>
           page.act('show', { property: name }),
         ),
     ]),
@@ -80,8 +80,8 @@ function drawOrigin(page: Page, { origin }: PageState): void {
   if (origin === undefined) return;
   const { kind, property, decisions, isOnPath, leftAt, loopsFrom } = origin;
   const path = isOnPath
-    ? `On the path of ${origins[kind]}${property ? ` to “${property}”` : ''} of ${decisions} decisions. Forward ▶ walks along it; any other choice leaves it.`
-    : `This path has left that of the file after step ${leftAt}.`;
+    ? `On the path of ${origins[kind]}${property ? ` to “${property}”` : ''} of ${decisions} decisions. Forward ▶ follows it; any other choice leaves it.`
+    : `This path left the file’s path after step ${leftAt}.`;
   const cycle =
     loopsFrom === undefined
       ? ''

@@ -18,7 +18,7 @@ export function drawOffers(page: Page, { offers: groups, fewCuts }: PageState): 
       offerGroup(page, group, el('ul', {}, items), fewCuts),
     ];
   });
-  const nothing = groups.length === 0 ? 'Nothing can happen' : 'Nothing goes on by itself';
+  const nothing = groups.length === 0 ? 'Nothing can happen' : 'Only faults are enabled';
   page.fill('offers', [steps.length === 0 && el('p', {}, [`${nothing} here.`]), ...drawn]);
 }
 
@@ -29,7 +29,7 @@ function offerGroup(page: Page, group: Group, list: HTMLElement, hasFewCuts: boo
   const note =
     kind === 'cut' &&
     hasFewCuts &&
-    el('p', { class: 'faint' }, ['Of many partitions only those of one node are listed.']);
+    el('p', { class: 'faint' }, ['Only the partitions that isolate one node are listed.']);
   const summary = `${heading} (${offers.length})`;
   const isOpen = offers.length <= 4;
   return page.details({ key: `group ${kind}`, summary, isOpen }, attributes, [note, list]);

@@ -101,7 +101,7 @@ export function drawComparison(
   page.setText('other-name', name);
   page.setText(
     'after',
-    position === 0 ? 'The nodes at first' : `The nodes after ${steps} of each run`,
+    position === 0 ? 'The nodes in the initial state' : `The nodes after ${steps} of each run`,
   );
   const rows = nodes.map((one) =>
     el('tr', { class: one.differs ? 'differs' : undefined }, [

@@ -41,7 +41,7 @@ function processParts(page: Page, node: NodeView, statecharts: Statecharts): rea
       ...timers.map(({ name, after }) =>
         el('p', {}, [`timer ${name} `, el('span', { class: 'faint' }, [`(${after})`])]),
       ),
-      operation && el('p', {}, [`to be asked: ${operation}`]),
+      operation && el('p', {}, [`next operation: ${operation}`]),
       context && page.details(fold, {}, [el('pre', {}, [context])]),
     ];
   });
@@ -56,7 +56,7 @@ function logParts({ log, writes }: NodeView): readonly Child[] {
     ]),
   );
   return [
-    el('p', { class: 'faint' }, [`log${writes > 0 ? ', a forced write is under way' : ''}`]),
+    el('p', { class: 'faint' }, [`log${writes > 0 ? ', a forced write is in progress' : ''}`]),
     el('ul', { class: 'log' }, records),
   ];
 }

@@ -14,7 +14,7 @@ async function request<T>(path: string, body?: ActionBody): Promise<T> {
   const headers = { 'content-type': 'application/json' };
   const options = body && { method: 'POST', headers, body: JSON.stringify(body) };
   const response = await fetch(path, options).catch(() => {
-    throw new Error('The explorer no longer answers; start it again and reload this page.');
+    throw new Error('The explorer is not responding; start it again and reload this page.');
   });
   const json = await response.json();
   if (!response.ok) throw Object.assign(new Error(json.error), { status: response.status });

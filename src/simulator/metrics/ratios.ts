@@ -33,6 +33,6 @@ function figureAt(metrics: Omit<Metrics, 'ratios'>, path: string, ratio: string)
   }
   if ((typeof value === 'number' || value === null) && at === path) return value;
   throw new UserMistake(
-    `ratio "${ratio}": ${JSON.stringify(path)} is no figure of a run's metrics${suggestion(path.split('.').at(-1) ?? '', known)}`,
+    `ratio "${ratio}": ${JSON.stringify(path)} is not a metric of a run${suggestion(path.split('.').at(-1) ?? '', known)}`,
   );
 }
