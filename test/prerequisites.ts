@@ -12,7 +12,9 @@ const runs = (command: string, option: string): boolean =>
   spawnSync(command, [option]).status === 0;
 
 const probes = {
+  alertmanager: () => runs('prometheus-alertmanager', '--version'),
   chromium: () => existsSync(chromiumPath),
+  prometheus: () => runs('prometheus', '--version'),
   promtool: () => runs('promtool', '--version'),
   // Spin generates a verifier in C.
   spin: () => runs('spin', '-V') && runs('gcc', '--version'),

@@ -189,16 +189,17 @@ Exit codes: 1 a finding is at least as severe as --fail-on, or the execution fai
 read, 3 the analysis is incomplete, 0 none of these.
 `,
   alerts: (command) => `
-The incident runs in virtual time while a simulated monitor scrapes every node. The rules are evaluated as
-Prometheus does. The nodes have the metrics up, requests_total (label code), request_duration_seconds,
-requests_in_flight, messages_sent_total, and a counter for each mark; a recording rule can define others.
+The incident runs in virtual time, after a healthy history, while a simulated Prometheus scrapes every node. Requests
+are exported under the metric names, labels and buckets that the rules select; the mapping is printed. Rule files can
+be PrometheusRule resources, and globs.
 
 Examples:
   ${command} alerts rules.yml
-  ${command} alerts rules.yml --incident dependency-slow --set policy=retry,timeout --for 0s,2m,5m
+  ${command} alerts rules.yml --incident dependency-slow --load 200 --for 0s,2m,5m
+  ${command} alerts rules.yml --alertmanager alertmanager.yml --expect "pages within 5m"
   ${command} alerts rules.yml --incident shop.ts --scenario outage
 
-Exit code 0 says that the rules were evaluated. For test files of promtool, 1 says that a test failed.
+Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test failed, 3 an expectation is unknown.
 `,
   compare: (command) => `
 Without names, it writes the findings of all studies as index.html, and a page for each study; with --quick, the

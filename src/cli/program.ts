@@ -2,11 +2,11 @@
 import { Command, Option } from 'commander';
 import { failLevels } from '../findings/policy.ts';
 import { release } from '../model/release.ts';
+import type { AlertArguments } from './arguments/alert-arguments.ts';
 import { drawing, pairs, positive, seed, shard, wholeNumber } from './arguments/arguments.ts';
 import { validateFileArguments } from './arguments/file-arguments.ts';
 import type { RunArguments } from './arguments/run-situation.ts';
 import type { WorkflowArguments } from './arguments/workflow-options.ts';
-import type { AlertArguments } from './commands/alerts.ts';
 import type { CheckArguments } from './commands/check.ts';
 import type { ComparePageArguments } from './commands/compare.ts';
 import type { DemoArguments } from './commands/demo.ts';
@@ -312,12 +312,33 @@ export function programOf(
       'how long a built-in incident lasts; default 10',
       positive('--minutes', 'minutes'),
     )
-    .option('--scrape <duration>', 'the time between two scrapes and evaluations; default 15s')
-    .option('--for <durations>', 'compare other values of `for`, as in 0s,2m,5m')
     .option(
-      '--detect <expression>',
-      'put the values of a PromQL expression before detectors of anomalies, too',
+      '--load <n>',
+      'requests a second in a built-in incident; default 5',
+      positive('--load', 'requests a second'),
     )
+    .option('--baseline-errors <percent>', 'requests that fail without the incident; default 0%')
+    .option('--latency <duration>', 'the mean response time without the incident; default 20ms')
+    .option('--severity <percent>', 'requests that meet the incident; default 100%')
+    .option('--scrape <duration>', 'the scrape interval; default 15s')
+    .option('--evaluate <duration>', 'the evaluation interval; default: the scrape interval')
+    .option('--prometheus <version>', 'evaluate as Prometheus 2 or 3 does; default 2')
+    .option(
+      '--map <metric=kind...>',
+      'export a metric as requests, errors, successes, duration, duration-ms, in-flight, up or none',
+    )
+    .option(
+      '--status <label=ok,failed...>',
+      'the label values of successes and failures, as in code=200,503',
+    )
+    .option('--buckets <seconds>', 'the buckets of mapped histograms, as in 0.1,0.5,1')
+    .option('--alertmanager <file>', 'route, group and inhibit alerts as this configuration does')
+    .option(
+      '--expect <claim...>',
+      'set the exit code, as in "pages within 5m, and never when healthy"',
+    )
+    .option('--for <durations>', 'compare other values of `for`, as in 0s,2m,5m')
+    .option('--detect <expression>', 'also run anomaly detectors on a PromQL expression')
     .option(
       '--act <rule=action...>',
       'have a monitor act while an alert fires, and compare: failover, scale-out, shed, breaker or restart',

@@ -24,6 +24,9 @@ export interface Matcher {
   readonly matches: (value: string) => boolean;
 }
 
+export const matchesAll = (matchers: readonly Matcher[], labels: Labels): boolean =>
+  matchers.every(({ label, matches }) => matches(labels[label] ?? ''));
+
 /** What expressions are evaluated on. */
 export interface SeriesSource {
   /** The series whose labels satisfy all matchers. */
@@ -31,8 +34,8 @@ export interface SeriesSource {
 }
 
 interface GrowingSeries extends Series {
-  readonly timesMs: number[];
-  readonly values: (number | null)[];
+  timesMs: number[];
+  values: (number | null)[];
 }
 
 /** Series that grow: each sample is added after the earlier ones of its series. */
@@ -53,13 +56,29 @@ export class SeriesStore implements SeriesSource {
     series.values.push(value);
   }
 
-  /** Puts a whole series in, which from now on grows. */
+  /** Adds a whole series, or its samples that are later than those already stored. */
   put({ labels, timesMs, values }: Series): void {
     const series = this.#seriesOf(labels);
-    for (const [index, atMs] of timesMs.entries()) {
-      series.timesMs.push(atMs);
-      series.values.push(values[index] as number | null);
+    if (series.timesMs.length > 0)
+      for (const [index, atMs] of timesMs.entries())
+        this.add(labels, atMs, values[index] as number | null);
+    else {
+      series.timesMs = timesMs.slice();
+      series.values = values.slice();
     }
+  }
+
+  /** An independent store with the samples from this time on. */
+  copy(fromMs = Number.NEGATIVE_INFINITY): SeriesStore {
+    const store = new SeriesStore();
+    for (const series of this.#byKey.values()) {
+      const { labels, timesMs, values } = series;
+      const first = timesMs.findIndex((atMs) => atMs >= fromMs);
+      if (first === 0) store.put(series);
+      if (first > 0)
+        store.put({ labels, timesMs: timesMs.slice(first), values: values.slice(first) });
+    }
+    return store;
   }
 
   all(): readonly Series[] {
@@ -75,9 +94,7 @@ export class SeriesStore implements SeriesSource {
     const name = matchers.find(({ label, operator }) => label === metricName && operator === '=');
     const candidates =
       name === undefined ? [...this.#byKey.values()] : (this.#byName.get(name.value) ?? []);
-    return candidates.filter(({ labels }) =>
-      matchers.every(({ label, matches }) => matches(labels[label] ?? '')),
-    );
+    return candidates.filter(({ labels }) => matchesAll(matchers, labels));
   }
 
   #seriesOf(labels: Labels): GrowingSeries {

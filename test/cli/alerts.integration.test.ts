@@ -1,8 +1,8 @@
 // `alerts`: rules of a Prometheus against a simulated incident.
 import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
-import { hasPromtool } from '../monitoring/promtool.ts';
+import { hasTool } from '../prerequisites.ts';
 import { counterpoint, folderWith, words } from './terminal.ts';
 
 const rules = `groups:
@@ -14,12 +14,12 @@ const rules = `groups:
     expr: sum(requests_in_flight) >= 0
     for: 2s
   - alert: Elsewhere
-    expr: http_requests_total > 0
+    expr: orders_total > 0
 `;
 const names = `groups:
 - name: names
   rules:
-  - record: http_requests_total
+  - record: orders_total
     expr: requests_total{code="ok"}
 `;
 
@@ -34,52 +34,92 @@ test('says when each alert fires, how late, and how often for nothing', async ()
   const { code, out } = await alerts(`rules.yml ${short}`);
   expect(code).toBe(0);
   expect(out).toContain('The incident begins after 1.5s and lasts 1.5s.');
-  expect(out).toMatch(/Down +0s +2 of 2 +0.5s +0s +none/);
-  // It fires from the beginning, so that it says nothing about the incident.
-  expect(out).toMatch(/Noisy +2s +0 of 2 +4/);
-  expect(out).toContain('These metrics do not exist here: http_requests_total.');
+  expect(out).toMatch(/Down +0s +2 of 2 +0.5s to 2s +0s to 1.\ds +none/);
+  expect(out).toMatch(/Noisy +2s +0 of 2 +2/);
+  expect(out).toContain('Fired without the incident:\n  Noisy: ');
+  expect(out).toContain('Elsewhere: the simulation has no metric orders_total.');
 });
 
-test('names the metric that is missing, and not one that a rule of the file records from it', async () => {
-  const recording = `groups:
+test('text, JSON and page give the same reasons', async () => {
+  const silent = `groups:
 - name: shop
   rules:
-  - record: shop:errors
-    expr: rate(http_errors_total[1m])
-  - alert: Errors
-    expr: shop:errors > 1
+  - { alert: Never, expr: up > 5 }
+  - { alert: Elsewhere, expr: 'up{job="<api>"} == 0' }
 `;
-  writeFileSync(folder.file('recording.yml'), recording);
-  const { out } = await alerts(`recording.yml ${short}`);
-  expect(out).toMatch(/These metrics do not exist here: http_errors_total\./);
+  folder.write('silent.yml', silent);
+  const { out } = await alerts(`silent.yml ${short} --out silent.html`);
+  const json = JSON.parse((await alerts(`silent.yml ${short} --json`)).out);
+  const reasons = [
+    'up peaked at 1, and the rule needs',
+    'matches no series of up: job is one of shop, payments',
+  ];
+  expect(json).toMatchObject({
+    prometheus: 2,
+    alerts: ['did-not-fire', 'not-simulated'].map((status, index) => ({
+      status,
+      reasons: [{ text: expect.stringContaining(reasons[index] as string) }],
+    })),
+  });
+  const html = readFileSync(folder.file('silent.html'), 'utf8');
+  for (const reason of reasons) for (const text of [out, html]) expect(text).toContain(reason);
+  expect(html).not.toContain('<api>');
 });
 
-test('tells an alert that never fired from one that was late or fired anyway', async () => {
-  const late = `groups:
-- name: shop
+test('expectations set the exit code', async () => {
+  const codeOf = async (claim: string) =>
+    (
+      await counterpoint(['alerts', ...words(`rul*.yml ${short}`), '--expect', claim], {
+        cwd: folder.path,
+      })
+    ).code;
+  expect(await codeOf('Down fires within 3s, and never when healthy')).toBe(0);
+  expect(await codeOf('Down fires within 1s')).toBe(1);
+  // The run is shorter than group_wait.
+  expect(await codeOf('Noisy never pages when healthy')).toBe(1);
+  expect(await codeOf('Elsewhere fires within 3s')).toBe(3);
+});
+
+describe('the built-in shop', () => {
+  const ratio = (metric: string) =>
+    `sum(rate(${metric}{code=~"5.."}[1h])) / sum(rate(${metric}[1h]))`;
+  folder.write(
+    'service.yml',
+    `groups:
+- name: api
   rules:
-  - alert: Late
-    expr: sum(max_over_time((up == bool 0)[8s:1s])) > 0
-    for: 2s
-  - alert: Never
-    expr: up > 5
-  - alert: Patient
-    expr: up == 0
-    for: 1m
-  - alert: Noisy
-    expr: sum(requests_in_flight) >= 0
-`;
-  folder.write('late.yml', late);
-  const { out } = await alerts(`late.yml ${short}`);
-  // The incident is over 1.5 s after its start.
-  expect(out).toMatch(/Late +2s +2 of 2 +2.5s/);
-  expect(out).toContain('\nLate fired only after the end of the incident.\n');
-  expect(out).toContain('\nNever never fired: the condition never held in the first run.\n');
-  // The incident lasts 1.5 s, and the monitor looks each second.
-  expect(out.replaceAll(/\s+/g, ' ')).toMatch(
-    /Patient never fired: in the first run the condition held for [12]s at most, and `for` is 1m\./,
+  - { alert: Burn, expr: '${ratio('http_requests_total')} > 0.02' }
+  - { alert: Many, expr: 'sum(rate(http_requests_total{job="api", code=~"5.."}[1m])) > 1000' }
+  - { alert: Down, expr: 'up{job="api"} == 0' }
+  - { alert: AtProxy, expr: '${ratio('traefik_service_requests_total')} > 0.02' }
+  - { alert: Mean, expr: 'rate(http_request_seconds_sum[10m]) / rate(http_request_seconds_count[10m]) < 0' }`,
   );
-  expect(out).toContain('\nNoisy fired, but not because of the incident');
+  // The next scrape, or the one after it if fewer requests than expected have come.
+  const after72s = expect.toBeOneOf([75_001, 90_001]);
+  const figuresWith = async (options: string) =>
+    JSON.parse((await alerts(`service.yml --runs 1 --minutes 3 --json ${options}`)).out).alerts;
+
+  test('is healthy by default, and has the load, errors, latency and severity that are set', async () => {
+    // 2% of an hour are 72 s. With 1% before and 50% affected, 1% more takes 36 s / 0.495.
+    const [burn, many, , , mean] = await figuresWith('');
+    expect(burn).toMatchObject({ falseAlarms: 0, delaysMs: [after72s] });
+    expect(many.reasons[0].peak).toBeGreaterThan(4);
+    expect(mean.reasons[0].peak).toBeCloseTo(0.022, 2);
+    const set = await figuresWith('--load 400 --baseline-errors 1% --severity 50% --latency 200ms');
+    expect(Math.abs(set[0].delaysMs[0] - 82_500)).toBeLessThan(8000);
+    expect(set[1].reasons[0].peak / 202).toBeCloseTo(1.1, 0.5);
+    expect(set[4].reasons[0].peak).toBeCloseTo(0.2, 1);
+  });
+
+  test('reports no errors while it is down itself, but a proxy does', async () => {
+    expect(await figuresWith('--incident service-down')).toMatchObject([
+      { status: 'did-not-fire' },
+      { status: 'did-not-fire' },
+      { delaysMs: [1] },
+      { delaysMs: [after72s] },
+      {},
+    ]);
+  });
 });
 
 test('after each run, keeps what Ctrl-C would print', async () => {
@@ -106,7 +146,7 @@ test('a recording rule gives a metric the name that the rules know', async () =>
   expect(found.find(({ alert }) => alert === 'Elsewhere')?.falseAlarms).toBeGreaterThan(0);
 });
 
-test.runIf(hasPromtool)(
+test.runIf(hasTool('promtool'))(
   'promtool sees the same alerts, and Prometheus loads the series',
   async () => {
     const { out } = await alerts(
@@ -157,7 +197,7 @@ test('a monitor that acts is compared with one that only watches, on the same se
     /that failed +(\d+) ± \d+ +(\d+) ± \d+ +−\d+/.exec(out) ?? [];
   expect(Number(acting)).toBeLessThan(Number(without));
   const html = readFileSync(folder.file('acting.html'), 'utf8');
-  for (const part of ['Who is told, and when', 'What acting changes', 'failover (Down)'])
+  for (const part of ['Who is notified, and when', 'What acting changes', 'failover (Down)'])
     expect(html).toContain(part);
 });
 
@@ -188,6 +228,14 @@ describe('a mistake is told in one sentence', () => {
     ['quiet.yml', /quiet.yml has no alert; a rule with `alert:` is one/],
     ['rules.yml --scrape often', /--scrape is "often"; it must be a duration such as 30s/],
     ['rules.yml --confirm spin', /--confirm is "spin"; for alerts it must be promtool/],
+    ['rules.yml --minutes 100000', /it must be at most 1000/],
+    ['rules.yml --severity 0.5', /must be a percentage/],
+    ['rules.yml --prometheus 2.42', /the major version, 2 or 3/],
+    ['rules.yml --map orders_total=request', /did you mean "requests"/],
+    [`rules.yml ${short} --map order_total=requests`, /did you mean "orders_total"/],
+    [`rules.yml ${short} --load 5`, /--load is for the built-in incidents/],
+    ['rules.yml --alertmanager names.yml', /names.yml has no `route`/],
+    ['none*.yml', /no file matches none\*.yml/],
     ['missing.yml', /missing.yml/],
     ['rules.yml --act Dwn=failover', /have no alert Dwn; did you mean "Down"/],
     ['rules.yml --act Down=fail-over', /no action "fail-over"; did you mean "failover"/],

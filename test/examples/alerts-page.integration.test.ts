@@ -5,10 +5,12 @@ import { blocksOf, commandsOf, started } from './pages.ts';
 const page = 'docs/alerts.md';
 
 test.each([
-  ['the example fires', 0, 'says'],
-  ['acting on an alert changes the rest', 1, 'acting'],
-])('%s as the page says', async (_, place, name) => {
-  const { code, printed } = await started((commandsOf(page)[place] ?? '').split(' '));
+  ['the example fires', '--runs 1', 'says'],
+  ['acting on an alert changes the rest', '--act', 'acting'],
+])('%s as the page says', async (_, option, name) => {
+  const { code, printed } = await started(
+    (commandsOf(page).find((one) => one.includes(option)) ?? '').split(' '),
+  );
   const [says = ''] = blocksOf(page, name);
   expect(code).toBe(0);
   for (const line of says.trimEnd().split('\n')) expect(printed).toContain(`${line}\n`);

@@ -1,5 +1,5 @@
 // Alerts are pending and firing when those of Prometheus are.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -13,8 +13,8 @@ import {
 } from '../../src/monitoring/index.ts';
 import { newAlert, nextAlert } from '../../src/monitoring/rules/alert-machine.ts';
 import { isUnitTests, ruleFilesOf } from '../../src/monitoring/rules/unit-tests.ts';
-import { root } from '../cli/terminal.ts';
-import { hasPromtool, promtoolSays } from './promtool.ts';
+import { hasSharedData, hasTool, sharedPath } from '../prerequisites.ts';
+import { promtoolSays } from './promtool.ts';
 
 const rules = `groups:
 - name: g
@@ -31,7 +31,7 @@ const samples = fc.array(fc.constantFrom(1, 1, 1, 0, 0, undefined, null), {
 });
 
 describe('random samples', () => {
-  test.runIf(hasPromtool)('give the states that promtool sees', () => {
+  test.runIf(hasTool('promtool'))('give the states that promtool sees', () => {
     const store = new SeriesStore();
     const series = fc.sample(samples, { seed: 11, numRuns: 70 }).map((values, index) => {
       for (const [minute, value] of values.entries())
@@ -82,8 +82,8 @@ describe('random samples', () => {
 });
 
 describe('unit tests of rules that people use', () => {
-  const folder = join(root, '../shared/monitoring/kubernetes-mixin');
-  const files = existsSync(folder) ? readdirSync(folder) : [];
+  const folder = sharedPath('monitoring/kubernetes-mixin');
+  const files = hasSharedData('monitoring/kubernetes-mixin') ? readdirSync(folder) : [];
 
   test.runIf(files.length > 0)('pass', () => {
     for (const file of files) {
@@ -117,8 +117,8 @@ describe('unit tests of rules that people use', () => {
 
 describe('a total outage at 99.9 % crosses the factor of a burn rate when the windows say', () => {
   // Site Reliability Workbook, chapter 5; the first row is crossed after 51.84 s.
-  const path = join(root, '../shared/oracles/monitoring.json');
-  const known = existsSync(path)
+  const path = sharedPath('oracles/monitoring.json');
+  const known = hasSharedData('oracles/monitoring.json')
     ? (JSON.parse(readFileSync(path, 'utf8')) as {
         readonly burnRate: { readonly rows: readonly BurnRate[] };
       })

@@ -5,8 +5,9 @@ import { evaluate, SeriesStore } from '../../src/monitoring/index.ts';
 import { bucketQuantile, quantileOf } from '../../src/monitoring/promql/quantiles.ts';
 import { labelsOfText, valuesOfText } from '../../src/monitoring/rules/series-notation.ts';
 import { describeLabels } from '../../src/monitoring/series.ts';
+import { hasTool } from '../prerequisites.ts';
 import { expressions, givenSeries } from './expressions.ts';
-import { hasPromtool, promtoolSays } from './promtool.ts';
+import { promtoolSays } from './promtool.ts';
 
 function storeOf(
   series: readonly { readonly series: string; readonly values: string }[],
@@ -55,18 +56,21 @@ function textOf(samples: readonly (readonly [labels: string, value: number])[]):
     .join('; ');
 }
 
-test.runIf(hasPromtool)('random expressions have the values that promtool gives them', () => {
-  const questions = fc
-    .sample(fc.tuple(expressions, fc.integer({ min: 0, max: 20 })), { seed: 7, numRuns: 800 })
-    .map(([expression, atMinutes]) => ({ expression, atMinutes }));
-  const said = promtoolSays(givenSeries, questions);
-  expect(said.length).toBe(questions.length);
-  const different = questions.flatMap(({ expression, atMinutes }, index) => {
-    const [own, other] = [ours(expression, atMinutes), theirs(said[index] as string)];
-    return own === other ? [] : [{ expression, atMinutes, own, other }];
-  });
-  expect(different).toEqual([]);
-});
+test.runIf(hasTool('promtool'))(
+  'random expressions have the values that promtool gives them',
+  () => {
+    const questions = fc
+      .sample(fc.tuple(expressions, fc.integer({ min: 0, max: 20 })), { seed: 7, numRuns: 800 })
+      .map(([expression, atMinutes]) => ({ expression, atMinutes }));
+    const said = promtoolSays(givenSeries, questions);
+    expect(said.length).toBe(questions.length);
+    const different = questions.flatMap(({ expression, atMinutes }, index) => {
+      const [own, other] = [ours(expression, atMinutes), theirs(said[index] as string)];
+      return own === other ? [] : [{ expression, atMinutes, own, other }];
+    });
+    expect(different).toEqual([]);
+  },
+);
 
 describe('without promtool', () => {
   // Values that promtool 2.42 gives for these series.

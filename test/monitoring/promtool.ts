@@ -1,10 +1,8 @@
 // Debian's promtool as the second opinion on expressions: it evaluates them on series that a test gives it.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-
-export const hasPromtool = spawnSync('promtool', ['--version']).status === 0;
 
 /** A series in the notation of promtool: one value a minute, `_` for none, `stale` for its end. */
 export interface GivenSeries {

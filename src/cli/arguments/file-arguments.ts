@@ -6,7 +6,16 @@ import { addInput, isSameFile, statOf } from '../files/inputs.ts';
 import { assertNotInput } from '../files/writing.ts';
 
 /** The options of all commands that name a file to read, and those that name a file to write. */
-const inputs = ['faults', 'workload', 'model', 'against', 'incident', 'input', 'mocks'];
+const inputs = [
+  'alertmanager',
+  'faults',
+  'workload',
+  'model',
+  'against',
+  'incident',
+  'input',
+  'mocks',
+];
 const outputs = ['trace', 'picture', 'export', 'out', 'save', 'sarif', 'series'];
 
 /** Rejects an output that is also an input or another output. `words` are the positional arguments. */

@@ -7,7 +7,7 @@ import { UserMistake } from '../../index.ts';
 import {
   evaluate,
   type Labels,
-  readRules,
+  type RuleGroup,
   type Series,
   SeriesStore,
   watchSeries,
@@ -24,24 +24,28 @@ export interface AlertConfirmation {
   readonly difference?: string;
 }
 
+/**
+ * promtool starts at time 0 and evaluates every group at each scrape. So the rules are evaluated again in that way, on
+ * the scrapes of the first run without their history: this confirms the evaluator, not the times of the table.
+ */
 export function confirmAlerts(
-  tool: string,
-  files: readonly string[],
-  texts: readonly string[],
-  { first, horizonMs }: AlertFigures,
-  everyMs: number,
+  version: string,
+  groups: readonly RuleGroup[],
+  { first, horizonMs, analysis: { scrapeMs: everyMs } }: AlertFigures,
 ): AlertConfirmation {
-  if (tool !== 'promtool')
-    throw new UserMistake(`--confirm is "${tool}"; for alerts it must be promtool`);
-  const version = versionOf();
-  // promtool evaluates every group at the same interval, so that the comparison does it too.
-  const rules = files
-    .flatMap((file, index) => readRules(texts[index] as string, file))
-    .map((group) => ({ ...group, intervalMs: undefined }));
-  const made = new Set(['ALERTS', 'ALERTS_FOR_STATE', ...recordsOf(rules)]);
-  const scraped = first.series.all().filter(({ labels }) => !made.has(labels.__name__ ?? ''));
-  const series = copyOf(scraped);
-  watchSeries(series, rules, everyMs, horizonMs);
+  const rules = groups.map((group, index) => ({
+    name: `${index + 1} ${group.name}`,
+    intervalMs: undefined,
+    rules: group.rules,
+  }));
+  // Of the history of a recorded series, only its closing stale marker is after time 0.
+  const scraped = first.scraped
+    .copy(0)
+    .all()
+    .filter(({ values }) => values.some((value) => value !== null));
+  const series = new SeriesStore();
+  for (const one of scraped) series.put(one);
+  watchSeries(series, rules, everyMs, horizonMs, { version: version.startsWith('2') ? 2 : 3 });
   const times = Array.from(
     { length: Math.floor(horizonMs / everyMs) + 1 },
     (_, index) => index * everyMs,
@@ -60,11 +64,8 @@ export function confirmAlerts(
   });
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-alerts-'));
   try {
-    const names = texts.map((text, index) => {
-      const name = join(folder, `rules-${index + 1}.yml`);
-      writeFileSync(name, text);
-      return name;
-    });
+    const names = [join(folder, 'rules.yml')];
+    writeFileSync(names[0] as string, JSON.stringify({ groups: rules.map(plainGroup) }));
     const input = scraped.map((one) => ({
       series: seriesText(one.labels),
       values: valuesText(one, everyMs),
@@ -73,7 +74,7 @@ export function confirmAlerts(
     const tests = [{ interval, input_series: input, promql_expr_test: questions }];
     const file = join(folder, 'test.yml');
     // Otherwise promtool takes the groups in another order each time.
-    const order = [...new Set(rules.map(({ name }) => name))];
+    const order = rules.map(({ name }) => name);
     const given = { rule_files: names, evaluation_interval: interval, group_eval_order: order };
     writeFileSync(file, JSON.stringify({ ...given, tests }));
     const difference = differenceFound(file);
@@ -86,7 +87,10 @@ export function confirmAlerts(
   }
 }
 
-function versionOf(): string {
+/** Throws a {@link UserMistake} if the tool is another one, or is not installed. */
+export function promtoolVersion(tool: string): string {
+  if (tool !== 'promtool')
+    throw new UserMistake(`--confirm is "${tool}"; for alerts it must be promtool`);
   try {
     const printed = execFileSync('promtool', ['--version'], { encoding: 'utf8', stdio: 'pipe' });
     return /version (\S+?),?\s/.exec(printed)?.[1] ?? 'unknown';
@@ -110,18 +114,17 @@ function differenceFound(file: string): string | undefined {
   }
 }
 
-function recordsOf(rules: ReturnType<typeof readRules>): readonly string[] {
-  return rules.flatMap((group) =>
-    group.rules.flatMap((rule) => (rule.kind === 'record' ? [rule.name] : [])),
-  );
-}
-
-function copyOf(all: readonly Series[]): SeriesStore {
-  const store = new SeriesStore();
-  for (const { labels, timesMs, values } of all)
-    for (const [index, value] of values.entries())
-      store.add(labels, timesMs[index] as number, value);
-  return store;
+/** Only the fields that every promtool reads. */
+function plainGroup({ name, rules }: RuleGroup) {
+  return {
+    name,
+    rules: rules.map((rule) => {
+      const common = { [rule.kind]: rule.name, expr: rule.text, labels: rule.labels };
+      if (rule.kind === 'record') return common;
+      const kept = rule.keepFiringForMs > 0 && { keep_firing_for: `${rule.keepFiringForMs}ms` };
+      return { ...common, for: `${rule.forMs}ms`, ...kept };
+    }),
+  };
 }
 
 function seriesText({ __name__: name = '', ...labels }: Labels): string {

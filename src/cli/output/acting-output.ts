@@ -1,6 +1,6 @@
 /** What `alerts --act` prints: the same runs without and with a monitor that acts. */
 import type { ActingFigures } from '../../studies/alerts/acting-figures.ts';
-import { changeRows, timesWords } from '../../studies/alerts/acting-words.ts';
+import { actingLimits, changeRows, timesWords } from '../../studies/alerts/acting-words.ts';
 import type { Io } from '../io.ts';
 import { table, wrapped } from './layout.ts';
 
@@ -11,9 +11,10 @@ export function actingJson({ acts, stays, changes, times, first }: ActingFigures
 export function actingText(acted: ActingFigures, io: Io): string {
   const rows = changeRows(acted).map((row) => [row.name, row.without, row.acting, row.difference]);
   return [
-    '\n',
     wrapped(`The same incident, and a monitor that acts: ${timesWords(acted)}`, io.width),
     '\n',
     table(['', 'without', 'acting', 'difference'], rows, io),
+    '\n',
+    wrapped(actingLimits, io.width),
   ].join('');
 }

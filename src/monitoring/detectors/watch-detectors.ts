@@ -1,10 +1,11 @@
-/** Puts the values of an expression before each detector. */
+/** Runs every anomaly detector on the values of an expression. */
 
 import { UserMistake } from '../../model/data/errors.ts';
 import { validateWatchOptions } from '../known-options.ts';
-import { type EvaluationOptions, evaluate } from '../promql/evaluate.ts';
-import { parseExpression } from '../promql/parse.ts';
+import { type EvaluationOptions, instantSamples } from '../promql/evaluate.ts';
+import { parseExpression, typeOf } from '../promql/parse.ts';
 import type { SeriesSource } from '../series.ts';
+import { evaluationTimes } from '../watch.ts';
 import { type DetectorName, detectorNamed, detectors } from './detectors.ts';
 
 /** A time during which a detector found the values unusual. */
@@ -24,19 +25,33 @@ export function watchDetectors(
   options: EvaluationOptions = {},
 ): readonly AnomalyPeriod[] {
   validateWatchOptions('watchDetectors', options);
-  const parsed = parseExpression(expression);
-  const values: (readonly [atMs: number, value: number])[] = [];
-  for (let atMs = 0; atMs <= endMs; atMs += everyMs) {
-    const result = evaluate(parsed, source, atMs, options);
-    const samples =
-      result.type === 'vector' ? result.samples : [result as { readonly value: number }];
+  return anomaliesIn(valuesOf(source, expression, evaluationTimes(everyMs, endMs, {}), options));
+}
+
+export type TimedValue = readonly [atMs: number, value: number];
+
+/** The finite values of an expression that has at most one at a time. */
+export function valuesOf(
+  source: SeriesSource,
+  expression: string,
+  timesMs: readonly number[],
+  options: EvaluationOptions,
+): readonly TimedValue[] {
+  if (!['vector', 'scalar'].includes(typeOf(parseExpression(expression))))
+    throw new UserMistake(
+      `"${expression}" is not an instant vector; aggregate it, as in sum(rate(...))`,
+    );
+  return timesMs.flatMap((atMs): readonly TimedValue[] => {
+    const samples = instantSamples(expression, source, atMs, options);
     if (samples.length > 1)
       throw new UserMistake(
         `"${expression}" has ${samples.length} values at once; aggregate them, as in sum(...)`,
       );
-    const value = samples[0]?.value;
-    if (value !== undefined && Number.isFinite(value)) values.push([atMs, value]);
-  }
+    return samples.filter(({ value }) => Number.isFinite(value)).map(({ value }) => [atMs, value]);
+  });
+}
+
+export function anomaliesIn(values: readonly TimedValue[]): readonly AnomalyPeriod[] {
   return (Object.keys(detectors) as DetectorName[]).flatMap((name) => {
     const detector = detectorNamed(name);
     const periods: { detector: DetectorName; fromMs: number; endMs: number | undefined }[] = [];

@@ -8,7 +8,7 @@ import { type Matcher, metricName } from '../series.ts';
 import { durationMs } from './duration.ts';
 import type { Expression, Matching, Selector, Shift, ValueType } from './expression.ts';
 import { buildTree, childrenOf, operatorOf, type SyntaxNode } from './precedence.ts';
-import { fullMatcher } from './regex.ts';
+import { matcherOf } from './regex.ts';
 import { aggregations, signatures } from './signatures.ts';
 
 const known = new Map<string, Expression>();
@@ -330,12 +330,7 @@ class Reader {
   }
 
   #matcher(label: string, operator: Matcher['operator'], value: string): Matcher {
-    if (operator === '=') return { label, operator, value, matches: (other) => other === value };
-    if (operator === '!=') return { label, operator, value, matches: (other) => other !== value };
-    // Since version 3, `.` also matches a newline.
-    const test = fullMatcher(value, this.#version === 3);
-    const wanted = operator === '=~';
-    return { label, operator, value, matches: (other) => test(other) === wanted };
+    return matcherOf(label, operator, value, this.#version === 3);
   }
 
   #string(literal: string): string {

@@ -1,6 +1,7 @@
 /** Regular expressions with the syntax and the linear running time of RE2, as in Prometheus. */
 import { RE2JS, RE2JSException } from 're2js';
 import { UserMistake } from '../../model/data/errors.ts';
+import type { Matcher } from '../series.ts';
 
 const compiled = new Map<string, RE2JS>();
 const maxCached = 10_000;
@@ -22,8 +23,22 @@ export function compileRegex(source: string, dotAll = false): RE2JS {
   return regex;
 }
 
+/** `dotAll`: whether `.` matches a newline, as it does in Prometheus 3. */
+export function matcherOf(
+  label: string,
+  operator: Matcher['operator'],
+  value: string,
+  dotAll = false,
+): Matcher {
+  const test = operator.endsWith('~')
+    ? fullMatcher(value, dotAll)
+    : (other: string) => other === value;
+  const wanted = operator.startsWith('=');
+  return { label, operator, value, matches: (other) => test(other) === wanted };
+}
+
 /** Tests whole strings. Results are cached, since every evaluation tests the same label values. */
-export function fullMatcher(source: string, dotAll: boolean): (text: string) => boolean {
+function fullMatcher(source: string, dotAll: boolean): (text: string) => boolean {
   const regex = compileRegex(source, dotAll);
   const results = new Map<string, boolean>();
   return (text) => {

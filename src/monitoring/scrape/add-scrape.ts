@@ -1,5 +1,5 @@
 /** The samples of one scrape of a node, as a monitor adds them to its series. */
-import { type Labels, labelsKey, metricName, type SeriesStore } from '../series.ts';
+import { type Labels, metricName, type SeriesStore } from '../series.ts';
 
 /** A metric and its value. */
 export interface Metric {
@@ -19,11 +19,18 @@ export function addScrape(
   before: readonly Labels[],
 ): readonly Labels[] {
   store.add({ ...target, [metricName]: 'up' }, atMs, metrics === undefined ? 0 : 1);
-  const keys = new Set<string>();
-  for (const { labels, value } of metrics ?? []) {
-    keys.add(labelsKey(labels));
-    store.add(labels, atMs, value);
-  }
-  for (const labels of before) if (!keys.has(labelsKey(labels))) store.add(labels, atMs, null);
-  return (metrics ?? []).map(({ labels }) => labels);
+  return addMetrics(store, atMs, metrics ?? [], before);
+}
+
+/** Adds the metrics, and a stale marker for each series of the previous scrape that is not among them. */
+export function addMetrics(
+  store: SeriesStore,
+  atMs: number,
+  metrics: readonly Metric[],
+  before: readonly Labels[],
+): readonly Labels[] {
+  // A sample replaces the marker for the same time.
+  for (const labels of before) store.add(labels, atMs, null);
+  for (const { labels, value } of metrics) store.add(labels, atMs, value);
+  return metrics.map(({ labels }) => labels);
 }

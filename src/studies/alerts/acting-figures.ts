@@ -1,11 +1,13 @@
 /** What changes if a monitor acts on its alerts: the same incident with the same seeds, with and without. */
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RuleGroup } from '../../monitoring/rules/rule-file.ts';
-import type { WatchedRun } from '../../monitoring/watch.ts';
+import { type WatchedRun, watchRun } from '../../monitoring/watch.ts';
 import { type Act, restartMark } from '../../patterns/incidents/control.ts';
 import { monitoredShop } from '../../patterns/incidents/monitored.ts';
+import { run } from '../../simulator/index.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
-import { type AlertFigures, type AlertQuestion, incidentRun } from './alert-figures.ts';
+import type { AlertAnalysis } from './alert-figures.ts';
+import { runArguments, type Setup } from './incident.ts';
 import { type Acted, type Measures, Requests } from './requests.ts';
 
 export interface Acting {
@@ -35,31 +37,31 @@ export interface ActingFigures extends Acting {
 /** Restarting a replica takes so long. */
 const restartMs = 5000;
 
-/** The runs of the question again, with a monitor that acts; `without` are the measures of those in which none does. */
+/** Every request of these runs is simulated, since the monitor is a part of the system and changes them. */
 export function actingFigures(
-  question: AlertQuestion,
+  setup: Setup,
+  { runs, seed, scrapeMs: everyMs, version = 2, progress }: AlertAnalysis,
   rules: readonly RuleGroup[],
   { acts, stays }: Acting,
-  { measures: without }: Pick<AlertFigures, 'measures'>,
 ): ActingFigures {
-  const { runs, watch = {}, progress } = question;
-  const { everyMs = 15_000 } = watch;
-  const shop = monitoredShop({ rules, acts, stays, everyMs });
-  const faults = [...(question.incident.faults ?? []), ...restarts(Object.values(acts), question)];
-  const acting: AlertQuestion = {
-    ...question,
-    system: shop,
-    incident: { ...question.incident, faults },
+  const faults = [...(setup.scenario.faults ?? []), ...restarts(Object.values(acts), setup)];
+  const acting: Setup = {
+    system: monitoredShop({ rules, acts, stays, everyMs, version }),
+    scenario: { ...setup.scenario, faults },
+    parameters: setup.parameters,
   };
   const pairs: (readonly [without: Measures, acting: Measures])[] = [];
   const times: number[] = [];
   let first: ActingFigures['first'] | undefined;
   for (let index = 1; index <= runs; index++) {
-    const requests = new Requests();
-    const run = incidentRun(acting, rules, index, requests);
-    pairs.push([without[index - 1] as Measures, requests.measures(run.run)]);
+    const [without, requests] = [new Requests(), new Requests()];
+    const [system, options] = runArguments(setup, `${seed}/${index}`);
+    const [monitored] = runArguments(acting, options.seed);
+    const unmonitored = run(system, { ...options, listener: without });
+    const watched = watchRun(monitored, { ...options, listener: requests }, [], { everyMs });
+    pairs.push([without.measures(unmonitored), requests.measures(watched.run)]);
     times.push(requests.acted.filter(({ isBack }) => !isBack).length);
-    first ??= { run, acted: requests.acted };
+    first ??= { run: watched, acted: requests.acted };
     progress?.(index, runs);
   }
   const changes = (['failed', 'meanMs', 'badMs'] as const).map((of): Change => {
@@ -77,9 +79,9 @@ export function actingFigures(
 }
 
 /** Who restarts the replicas when the monitor asks for it. */
-function restarts(acts: readonly Act[], { incident, parameters }: AlertQuestion) {
+function restarts(acts: readonly Act[], { scenario, parameters }: Setup) {
   if (!acts.includes('restart')) return [];
-  const given = { ...incident.parameters, ...parameters };
+  const given = { ...scenario.parameters, ...parameters };
   const { replicas = 1 } = given as { readonly replicas?: number | string };
   return Array.from({ length: Number(replicas) }, (_, index): Fault => {
     const node = `payments${index + 1}`;

@@ -16,6 +16,9 @@ const names: Readonly<Record<Change['of'], string>> = {
   badMs: 'time in which over a tenth failed',
 };
 
+export const actingLimits =
+  "The monitor that acts is a part of the system: it sees only the simulator's own metrics, from time 0 on, without the mapping and the history.";
+
 export function changeRows({ changes }: Pick<ActingFigures, 'changes'>): readonly ChangeRow[] {
   return changes.map(({ of, without, acting, difference }) => ({
     name: names[of],

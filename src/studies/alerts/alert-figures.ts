@@ -1,37 +1,40 @@
 /**
- * Alert rules judged by an incident: in how many runs each alert fires, how long after the start, and how often in
- * the same runs without the incident.
+ * Alert rules judged by an incident: in how many runs each alert fires, how long after the start, how often, who is
+ * notified, and why an alert stays silent.
  */
-import type { Scenario } from '../../model/situation/scenario.ts';
-import type { AnySystem } from '../../model/system/system.ts';
-import { detectors } from '../../monitoring/detectors/detectors.ts';
-import { type AnomalyPeriod, watchDetectors } from '../../monitoring/detectors/watch-detectors.ts';
-import type { AlertRule, RecordingRule, RuleGroup } from '../../monitoring/rules/rule-file.ts';
+import { isNotSimulated, type Reason } from '../../monitoring/explain/reasons.ts';
+import { withDependencies } from '../../monitoring/history/lookback.ts';
+import { type MappedMetric, mapMetrics } from '../../monitoring/mapping/map-metrics.ts';
+import type { MappingOverrides } from '../../monitoring/mapping/overrides.ts';
 import {
-  type AlertPeriod,
-  type WatchedRun,
-  type WatchOptions,
-  watchRun,
-  watchSeries,
-} from '../../monitoring/watch.ts';
-import type { RunListener } from '../../simulator/options.ts';
+  type AlertmanagerConfig,
+  defaultAlertmanager,
+} from '../../monitoring/notifications/alertmanager-config.ts';
+import { type Notification, notificationsOf } from '../../monitoring/notifications/notify.ts';
+import type { AlertRule, Rule, RuleGroup } from '../../monitoring/rules/rule-file.ts';
+import { TrafficScraper } from '../../monitoring/scrape/scraper.ts';
+import { SeriesStore } from '../../monitoring/series.ts';
 import type { Seed } from '../../simulator/random.ts';
-import { endOf } from './long-incident.ts';
-import { type Measures, Requests } from './requests.ts';
+import type { Incident, IncidentRun } from './incident.ts';
+import { type FiringPeriod, firing, type Monitor, MonitoredRun } from './monitored-run.ts';
+import {
+  detectorInputs,
+  type Observation,
+  observeDetectors,
+  observeRules,
+  type SeenPeriod,
+} from './observations.ts';
 
-export interface AlertQuestion {
-  readonly system: AnySystem;
-  readonly incident: Scenario;
-  /** The same without its faults and extra load: all alerts there are false. Left out: only those before the incident. */
-  readonly calm?: Scenario;
-  readonly parameters?: Readonly<Record<string, unknown>>;
+export interface AlertAnalysis extends Monitor {
+  readonly incident: Incident;
   readonly seed: Seed;
   readonly runs: number;
-  /** An expression whose values are put before the detectors of anomalies. */
-  readonly detect?: string;
+  /** An expression for the anomaly detectors. */
+  readonly detect?: string | undefined;
   /** Other values of `for` to compare, in ms. Default: that of each rule alone. */
-  readonly forMs?: readonly number[];
-  readonly watch?: WatchOptions;
+  readonly forMs?: readonly number[] | undefined;
+  readonly overrides?: MappingOverrides;
+  readonly alertmanager?: AlertmanagerConfig | undefined;
   readonly progress?: (done: number, of: number) => void;
   /** Receives the figures after each run but the last. */
   readonly soFar?: (figures: AlertFigures) => void;
@@ -42,183 +45,233 @@ export interface AlertFigure {
   readonly name: string;
   /** Undefined for a detector. */
   readonly rule: AlertRule | undefined;
+  /** `fired`: because of the incident, in at least one run. */
+  readonly status: 'fired' | 'did-not-fire' | 'fires-when-healthy' | 'not-simulated' | 'error';
+  /** Why it did not fire, in the first run in which it did not; otherwise its errors and missing inputs. */
+  readonly reasons: readonly Reason[];
   readonly runs: number;
   /** From the start of the incident to the first alert that fires, for each run in which one does. */
   readonly delaysMs: readonly number[];
-  /** From the end of the incident to the end of the last alert, for each run in which one fires. */
+  /** From the end of the incident to the end of the last alert, for each run in which all have resolved. */
   readonly stayMs: readonly number[];
-  /** Alerts that fired before the incident, or in the runs without it. */
+  /** The runs at whose end an alert still fires. */
+  readonly stillFiring: number;
+  /** For each run: how often an alert of the rule began to fire, and how many of these had fired before. */
+  readonly firings: readonly number[];
+  readonly flaps: readonly number[];
+  /** Alerts that fired in the runs without the incident. */
   readonly falseAlarms: number;
-  /** Hours in which no incident happened. */
+  /** The length of those runs. */
   readonly calmHours: number;
 }
 
-export interface AlertFigures {
+export interface RunResult {
   readonly startMs: number;
-  /** Infinity: the incident lasts until the end of the run. */
+  readonly firings: readonly FiringPeriod[];
+  /** The firings that the incident caused. */
+  readonly caused: readonly FiringPeriod[];
+  readonly notifications: readonly Notification[];
+  readonly falseAlarms: readonly FiringPeriod[];
+  readonly healthyNotifications: readonly Notification[];
+}
+
+export interface AlertFigures {
+  /** In the first run. Infinity as the end: the incident lasts until the end of the run. */
+  readonly startMs: number;
   readonly endMs: number;
   readonly horizonMs: number;
+  readonly historyMs: number;
+  readonly analysis: AlertAnalysis;
+  readonly mapping: readonly MappedMetric[];
   readonly alerts: readonly AlertFigure[];
-  /** The rules that record metrics. */
-  readonly recorded: readonly RecordingRule[];
-  /** Rules that could not be evaluated, and why. */
-  readonly mistakes: readonly { readonly name: string; readonly why: string }[];
-  /** What the clients got, for each run with the incident. */
-  readonly measures: readonly Measures[];
-  /** The first run with the incident, and when each alert or detector saw something in it. */
-  readonly first: WatchedRun;
-  readonly seen: readonly { readonly name: string; readonly periods: readonly SeenPeriod[] }[];
-}
-
-/** `fromMs` is when the condition began to hold; `firingMs` is undefined for an alert that never fired. */
-export interface SeenPeriod {
-  readonly fromMs: number;
-  readonly firingMs: number | undefined;
-  readonly endMs: number | undefined;
-}
-
-/** The run of that number with the incident. */
-export function incidentRun(
-  { system, incident, parameters = {}, seed, watch = {} }: AlertQuestion,
-  rules: readonly RuleGroup[],
-  index: number,
-  listener?: RunListener,
-): WatchedRun {
-  // Without its own scenarios the system runs in exactly the situation that it is given.
-  const bare: AnySystem = { ...system, scenarios: { incident } };
-  const { horizonMs = 10_000 } = incident;
-  return watchRun(
-    bare,
-    { ...{ seed: `${seed}/${index}`, parameters, horizonMs }, ...(listener && { listener }) },
-    rules,
-    watch,
-  );
-}
-
-export function alertFigures(question: AlertQuestion, rules: readonly RuleGroup[]): AlertFigures {
-  const { incident, calm, runs, progress, soFar } = question;
-  const horizonMs = incident.horizonMs ?? 10_000;
-  const { startMs, endMs } = incidentWindow(incident);
-  const watchers = watchersOf(question, rules, horizonMs);
-  const figures = watchers.map(({ name, rule }) => ({
-    ...{ name, rule, delaysMs: [] as number[], stayMs: [] as number[], falseAlarms: 0 },
-  }));
-  const measures: Measures[] = [];
-  let first: WatchedRun | undefined;
-  const after = (done: number): AlertFigures => {
-    const calmHours = (done * (startMs + (calm === undefined ? 0 : horizonMs))) / 3_600_000;
-    return {
-      startMs,
-      endMs,
-      horizonMs,
-      alerts: figures.map((figure) => ({ ...figure, runs: done, calmHours })),
-      recorded: rules.flatMap((group) => group.rules.filter((rule) => rule.kind === 'record')),
-      mistakes: (first?.mistakes ?? []).map(({ rule, why }) => ({ name: rule.name, why })),
-      measures,
-      first: first as WatchedRun,
-      seen: watchers.map(({ name, periods }) => ({ name, periods: periods(first as WatchedRun) })),
-    };
+  /** Rules that could not be evaluated in the first run, and why. */
+  readonly mistakes: readonly {
+    readonly name: string;
+    readonly why: string;
+    readonly fromMs: number;
+  }[];
+  /** With several values of `for`, those of the first. */
+  readonly results: readonly RunResult[];
+  readonly first: {
+    readonly seed: string;
+    readonly events: IncidentRun['events'];
+    /** Without and with what the rules recorded. Both include the history. */
+    readonly scraped: SeriesStore;
+    readonly series: SeriesStore;
+    /** In the order of `alerts`. */
+    readonly periods: readonly (readonly SeenPeriod[])[];
   };
-  for (let index = 1; index <= runs; index++) {
-    const requests = new Requests();
-    const disturbed = incidentRun(question, rules, index, requests);
-    measures.push(requests.measures(disturbed.run));
-    const undisturbed =
-      calm === undefined ? undefined : incidentRun({ ...question, incident: calm }, rules, index);
-    first ??= disturbed;
-    for (const [place, { periods }] of watchers.entries()) {
-      const figure = figures[place] as (typeof figures)[number];
-      const during = fired(periods(disturbed));
-      // An alert whose condition held before is not caused by the incident.
-      const hits = during.filter(({ fromMs }) => fromMs >= startMs);
-      figure.falseAlarms += during.length - hits.length;
-      if (undisturbed !== undefined) figure.falseAlarms += fired(periods(undisturbed)).length;
-      if (hits.length === 0) continue;
-      figure.delaysMs.push(Math.min(...hits.map(({ firingMs }) => firingMs)) - startMs);
-      if (endMs < horizonMs)
-        figure.stayMs.push(Math.max(...hits.map((one) => one.endMs ?? horizonMs)) - endMs);
-    }
-    if (index < runs) soFar?.(after(index));
-    progress?.(index, runs);
-  }
-  return after(runs);
 }
 
-type Fired = SeenPeriod & { readonly firingMs: number };
-
-const fired = (periods: readonly SeenPeriod[]): readonly Fired[] =>
-  periods.filter((period): period is Fired => period.firingMs !== undefined);
-
-/** An alert with one value of `for`, or a detector: what raises an alarm in a run, and when. */
-interface AlarmSource {
-  readonly name: string;
-  readonly rule: AlertRule | undefined;
-  readonly periods: (run: WatchedRun) => readonly SeenPeriod[];
-}
-
-function watchersOf(
-  { forMs, detect, watch = {} }: AlertQuestion,
-  rules: readonly RuleGroup[],
-  horizonMs: number,
-): readonly AlarmSource[] {
-  const everyMs = watch.evaluateEveryMs ?? watch.everyMs ?? 15_000;
-  const variants = forMs === undefined ? [rules] : forMs.map((ms) => withFor(rules, ms));
-  const alerts = variants.flatMap((variant) => {
-    // The series are the same whatever `for` is: only the rules are evaluated again, once for each run.
-    const known = new WeakMap<WatchedRun, readonly AlertPeriod[]>();
-    const periodsOf = (run: WatchedRun): readonly AlertPeriod[] => {
-      if (variant === rules) return run.alerts;
-      const periods =
-        known.get(run) ?? watchSeries(run.series, variant, everyMs, horizonMs, watch).alerts;
-      known.set(run, periods);
-      return periods;
-    };
-    return alertRules(variant).map(
-      (rule): AlarmSource => ({
-        name: rule.name,
-        rule,
-        periods: (run) =>
-          periodsOf(run)
-            .filter(({ alert }) => alert.rule === rule)
-            .map(({ pendingMs, firingMs, endMs }) => ({ fromMs: pendingMs, firingMs, endMs })),
-      }),
-    );
+export function alertFigures(analysis: AlertAnalysis, groups: readonly RuleGroup[]): AlertFigures {
+  const {
+    incident,
+    runs,
+    forMs,
+    detect,
+    scrapeMs,
+    evaluationMs = scrapeMs,
+    progress,
+    soFar,
+  } = analysis;
+  const { alertmanager = defaultAlertmanager } = analysis;
+  const { horizonMs } = incident;
+  const inputs = detect === undefined ? [] : [detectorInputs(detect, evaluationMs)];
+  const variants = forMs === undefined ? [groups] : forMs.map((ms) => withFor(groups, ms));
+  const tallies: Tally[] = [];
+  const results: RunResult[] = [];
+  let common: Omit<AlertFigures, 'alerts' | 'results'> | undefined;
+  const figures = (): AlertFigures => ({
+    ...(common as AlertFigures),
+    alerts: tallies.map((tally) => tally.figure(horizonMs)),
+    results: [...results],
   });
-  if (detect === undefined) return alerts;
-  const known = new WeakMap<WatchedRun, readonly AnomalyPeriod[]>();
-  const found = Object.keys(detectors).map(
-    (name): AlarmSource => ({
-      name,
-      rule: undefined,
-      periods: (run) => {
-        const periods =
-          known.get(run) ?? watchDetectors(run.series, detect, everyMs, horizonMs, watch);
-        known.set(run, periods);
-        return periods
-          .filter(({ detector }) => detector === name)
-          .map(({ fromMs, endMs }) => ({ fromMs, firingMs: fromMs, endMs }));
+  for (let number = 1; number <= runs; number++) {
+    const seed = `${analysis.seed}/${number}`;
+    const traffic = incident.run(seed);
+    const mapping = common?.mapping ?? mappingFor(analysis, traffic, [...groups, ...inputs]);
+    // Recording rules that no alert reads matter only for the series and the errors of the first run.
+    const needed = (all: readonly RuleGroup[]) => (number === 1 ? all : readByAlerts(all, inputs));
+    const run = new MonitoredRun(
+      incident,
+      traffic,
+      { seed, number },
+      analysis,
+      [...needed(groups), ...inputs],
+      mapping,
+    );
+    const evaluated = variants
+      .map(needed)
+      .map((variant) => ({ variant, alerts: run.alerts(variant) }));
+    const { alerts } = evaluated[0] as (typeof evaluated)[number];
+    const observations = [
+      ...evaluated.flatMap((one) => observeRules(run, one.variant, one.alerts, mapping)),
+      ...(detect === undefined ? [] : observeDetectors(run, detect, groups, alerts)),
+    ];
+    for (const [index, observation] of observations.entries()) {
+      tallies[index] ??= new Tally(observation);
+      tallies[index].add(observation, traffic, horizonMs);
+    }
+    results.push({
+      startMs: traffic.startMs,
+      firings: firing(alerts.periods),
+      caused: alerts.caused,
+      notifications: notificationsOf(alerts.periods, alertmanager, horizonMs),
+      falseAlarms: firing(alerts.healthyPeriods),
+      healthyNotifications: notificationsOf(alerts.healthyPeriods, alertmanager, horizonMs, true),
+    });
+    common ??= {
+      startMs: traffic.startMs,
+      endMs: traffic.endMs,
+      horizonMs,
+      historyMs: run.historyMs,
+      analysis,
+      mapping,
+      mistakes: alerts.errors.map(({ rule, why, fromMs }) => ({ name: rule.name, why, fromMs })),
+      first: {
+        seed,
+        events: traffic.events,
+        scraped: run.scraped,
+        series: alerts.series,
+        periods: observations.map(({ periods }) => periods),
       },
-    }),
-  );
-  return [...alerts, ...found];
+    };
+    if (number < runs) soFar?.(figures());
+    progress?.(number, runs);
+  }
+  return figures();
 }
 
-/** From the first fault, or the first extra load, to the last. */
-function incidentWindow({ faults = [], workload = [] }: Scenario) {
-  const extra = workload.filter(({ fromMs = 0 }) => fromMs > 0);
-  const starts = [
-    ...faults.map((fault) => ('atMs' in fault ? (fault.atMs ?? 0) : 0)),
-    ...extra.map(({ fromMs = 0 }) => fromMs),
-  ];
-  const ends = [
-    ...faults.map(endOf),
-    ...extra.map(({ untilMs = Number.POSITIVE_INFINITY }) => untilMs),
-  ];
-  return { startMs: Math.min(...starts), endMs: Math.max(...ends) };
+function mappingFor(
+  { incident, version = 2, overrides = {}, scrapeMs }: AlertAnalysis,
+  { events, healthy }: IncidentRun,
+  groups: readonly RuleGroup[],
+): readonly MappedMetric[] {
+  const { nodes, horizonMs, isOwnSystem } = incident;
+  // Only the names and labels matter: one scrape of all that both runs have counted.
+  const own = new SeriesStore();
+  const scraper = new TrafficScraper(nodes, own, { everyMs: scrapeMs });
+  for (const all of [healthy, events]) scraper.preload(all, horizonMs + 1, 1);
+  scraper.scrapeUntil(1);
+  return mapMetrics({
+    rules: groups.flatMap(({ rules }) => rules),
+    own,
+    nodes,
+    isOwnSystem,
+    version,
+    overrides,
+  });
 }
 
-function alertRules(groups: readonly RuleGroup[]): readonly AlertRule[] {
-  return groups.flatMap(({ rules }) => rules.filter((rule) => rule.kind === 'alert'));
+/** The observations of one alert or detector over the runs. */
+class Tally {
+  readonly #name: string;
+  readonly #rule: AlertRule | undefined;
+  readonly #delaysMs: number[] = [];
+  readonly #stayMs: number[] = [];
+  readonly #firings: number[] = [];
+  readonly #flaps: number[] = [];
+  #reasons: readonly Reason[] = [];
+  #stillFiring = 0;
+  #falseAlarms = 0;
+
+  constructor({ name, rule }: Observation) {
+    this.#name = name;
+    this.#rule = rule;
+  }
+
+  add(
+    { caused, flaps, falseAlarms, explain }: Observation,
+    { startMs, endMs }: IncidentRun,
+    horizonMs: number,
+  ): void {
+    const isFirstMiss = caused.length === 0 && !this.#firings.includes(0);
+    if (isFirstMiss || this.#firings.length === 0) this.#reasons = explain();
+    this.#firings.push(caused.length);
+    this.#flaps.push(flaps);
+    this.#falseAlarms += falseAlarms;
+    if (caused.length === 0) return;
+    this.#delaysMs.push(Math.min(...caused.map(({ firingMs }) => firingMs)) - startMs);
+    if (caused.some((one) => one.endMs === undefined)) this.#stillFiring++;
+    else if (endMs < horizonMs)
+      this.#stayMs.push(Math.max(...caused.map((one) => one.endMs as number)) - endMs);
+  }
+
+  figure(horizonMs: number): AlertFigure {
+    const runs = this.#firings.length;
+    return {
+      name: this.#name,
+      rule: this.#rule,
+      status: this.#status(),
+      reasons: this.#reasons,
+      runs,
+      delaysMs: [...this.#delaysMs],
+      stayMs: [...this.#stayMs],
+      stillFiring: this.#stillFiring,
+      firings: [...this.#firings],
+      flaps: [...this.#flaps],
+      falseAlarms: this.#falseAlarms,
+      calmHours: (runs * horizonMs) / 3_600_000,
+    };
+  }
+
+  #status(): AlertFigure['status'] {
+    const kinds = this.#reasons.map(({ kind }) => kind);
+    if (this.#delaysMs.length > 0) return 'fired';
+    if (kinds.includes('error')) return 'error';
+    if (this.#falseAlarms > 0) return 'fires-when-healthy';
+    return this.#reasons.every(isNotSimulated) ? 'not-simulated' : 'did-not-fire';
+  }
+}
+
+function readByAlerts(
+  groups: readonly RuleGroup[],
+  inputs: readonly RuleGroup[],
+): readonly RuleGroup[] {
+  const rules = [...groups, ...inputs].flatMap((group) => group.rules);
+  const read = new Set<Rule>();
+  for (const rule of rules) if (rule.kind === 'alert') withDependencies(rule, rules, read);
+  return groups.map((group) => ({ ...group, rules: group.rules.filter((rule) => read.has(rule)) }));
 }
 
 function withFor(groups: readonly RuleGroup[], forMs: number): readonly RuleGroup[] {

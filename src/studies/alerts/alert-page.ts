@@ -1,7 +1,8 @@
-/** An incident on one time line: load, failures, and what each alert and detector saw. */
-import { describeDuration, evaluate, type WatchedRun } from '../../monitoring/index.ts';
+/** An incident on one timeline: load, failures, what each alert and detector did, and who was notified. */
+import { describeDuration, evaluate, SeriesStore } from '../../monitoring/index.ts';
+import { TrafficScraper } from '../../monitoring/scrape/scraper.ts';
 import { describeLabels } from '../../monitoring/series.ts';
-import { escaped } from '../../reports/page/markup.ts';
+import { element, escaped } from '../../reports/page/markup.ts';
 import {
   code,
   dataLink,
@@ -13,119 +14,169 @@ import {
 } from '../../reports/page/page.ts';
 import type { Hue } from '../../reports/page/palette.ts';
 import type { ActingFigures } from './acting-figures.ts';
-import { changeRows, timesWords } from './acting-words.ts';
-import type { AlertFigure, AlertFigures } from './alert-figures.ts';
+import { actingLimits, changeRows, timesWords } from './acting-words.ts';
+import type { AlertFigures } from './alert-figures.ts';
+import {
+  alertTable,
+  explanations,
+  falseAlarmWords,
+  mappingSection,
+  notificationTable,
+  type Section,
+  setupWords,
+  type Table,
+  time,
+  titlesOf,
+} from './alert-words.ts';
+import type { ExpectationResult } from './expectations.ts';
 import { type TimeLine, timeLine } from './time-line.ts';
 
-const everyMs = 15_000;
+export interface PageParts {
+  readonly acted: ActingFigures | undefined;
+  readonly expectations: readonly ExpectationResult[];
+  readonly command: string;
+}
 
 /** The page as one HTML document; the same figures give the same bytes. */
 export function alertPage(
   figures: AlertFigures,
-  acted: ActingFigures | undefined,
-  command: string,
+  { acted, expectations, command }: PageParts,
 ): string {
-  const title = 'When would your alerts have told you?';
-  const { startMs, endMs, alerts, first, seen, horizonMs } = figures;
-  const failed = 'sum(rate(requests_total{code!="ok"}[1m]))';
-  const line: TimeLine = {
-    horizonMs,
-    incident: { startMs, endMs: Math.min(endMs, horizonMs) },
-    curves: [
-      curve(first, horizonMs, {
-        ...{ name: 'requests a second', expression: 'sum(rate(requests_total[1m]))', hue: 'blue' },
-      }),
-      curve(first, horizonMs, { name: 'of them failed', expression: failed, hue: 'red' }),
-      ...(acted === undefined
-        ? []
-        : [
-            curve(acted.first.run, horizonMs, {
-              ...{ name: 'failed, if it acts', expression: failed, hue: 'green' },
-            }),
-          ]),
-    ],
-    rows: [...seen, ...(acted === undefined ? [] : actRows(acted))],
+  const title = 'When would your alerts fire?';
+  const { alerts, first } = figures;
+  const line = timeLineOf(figures, acted);
+  const pages = notificationTable(figures);
+  const data = {
+    line,
+    alerts: alerts.map(({ rule, ...figure }) => ({ ...figure, forMs: rule?.forMs ?? null })),
+    acting: acted?.changes,
   };
   return page(
     `${title} Counterpoint`,
     [
       `<h1>${title}</h1>`,
       paragraph(escaped(lead(figures)), 'lead'),
+      ...expectations.map(({ expectation, verdict, reason }) =>
+        paragraph(
+          `${element('span', { class: verdict }, verdict)} ${escaped(`${expectation}: ${reason}.`)}`,
+        ),
+      ),
       figure(
         timeLine(line),
-        `The first run. Grey: the incident. A pale bar: the condition holds, and the alert waits. A full bar: the alert fires.${acted === undefined ? '' : ' Green: the same run with a monitor that acts, and when it does.'}`,
+        `The first run. Grey: the incident. A pale bar: the alert is pending. A full bar: the alert fires.${acted === undefined ? '' : ' Green: the same run with a monitor that acts, and when it does.'}`,
       ),
-      ...whoIsTold(figures),
-      ...(acted === undefined ? [] : whatChanges(acted)),
       '<h2>Over all runs</h2>',
-      scrolling(
-        table(
-          alerts,
-          [
-            { head: 'alert or detector', cell: ({ name }) => escaped(name) },
-            { head: 'for', cell: ({ rule }) => (rule ? describeDuration(rule.forMs) : '') },
-            { head: 'fires in', cell: (row) => `${row.delaysMs.length} of ${row.runs} runs` },
-            { head: 'after the start', cell: ({ delaysMs }) => range(delaysMs) },
-            { head: 'stays after the end', cell: ({ stayMs }) => range(stayMs) },
-            { head: 'false alarms', isNumber: true, cell: (row) => String(row.falseAlarms) },
-          ],
-          true,
-        ),
-        'Alerts over all runs',
-      ),
+      paragraph(escaped(setupWords(figures))),
+      ...tableOf(alertTable(figures), 'Alerts over all runs'),
       paragraph(
-        `False alarms fired without an incident, in ${describeDuration(Math.round((alerts[0]?.calmHours ?? 0) * 3600) * 1000)} altogether. Data: ${dataLink('alerts.json', JSON.stringify({ line, alerts: alerts.map(plain), ...(acted && { acting: acted.changes }) }, undefined, 1))}.`,
+        `${escaped(falseAlarmWords(figures))} Data: ${dataLink('alerts.json', JSON.stringify(data, undefined, 1))}.`,
         'note',
       ),
-      `<footer><p>Written by ${code(command)}. The same command writes the same bytes again. Run: seed ${escaped(String(first.run.seed))}.</p></footer>`,
+      ...explanations(figures).flatMap(sectionOf),
+      ...(pages.rows.length === 0 && pages.note === ''
+        ? []
+        : ['<h2>Who is notified, and when</h2>']),
+      ...tableOf(pages, 'Pages over all runs'),
+      ...(pages.note === '' ? [] : [paragraph(escaped(pages.note), 'note')]),
+      ...(pages.rows.length === 0
+        ? []
+        : tableOf(firstNotifications(figures), 'Notifications of the first run')),
+      ...(acted === undefined ? [] : whatChanges(acted)),
+      ...sectionOf(mappingSection(figures)),
+      `<footer><p>Written by ${code(command)}. The same command writes the same bytes again. Run: seed ${escaped(first.seed)}.</p></footer>`,
     ].join('\n'),
   );
 }
 
-function lead({ alerts, startMs, endMs, horizonMs }: AlertFigures): string {
-  const rules = alerts.filter(({ rule, delaysMs }) => rule !== undefined && delaysMs.length > 0);
-  const length = describeDuration(Math.round(Math.min(endMs, horizonMs) - startMs));
-  const delay = ({ delaysMs }: AlertFigure): number => Math.min(...delaysMs);
-  const [first] = [...rules].sort((a, b) => delay(a) - delay(b));
-  if (first === undefined) return `An incident of ${length}, and no alert fires.`;
-  return `An incident of ${length}. The first alert, ${first.name}, fires ${describeDuration(delay(first))} after its start.`;
+function timeLineOf(figures: AlertFigures, acted: ActingFigures | undefined): TimeLine {
+  const { startMs, endMs, alerts, first, horizonMs, analysis } = figures;
+  const window = describeDuration(4 * analysis.scrapeMs);
+  const failed = `sum(rate(requests_total{code!="ok"}[${window}]))`;
+  const curve = (series: SeriesStore, name: string, expression: string, hue: Hue) => ({
+    name,
+    hue,
+    points: pointsOf(series, expression, Math.max(analysis.scrapeMs, horizonMs / 500), horizonMs),
+  });
+  // The mapping can replace the simulator's own metrics, so the curves have scrapes of their own.
+  const own = new SeriesStore();
+  const scraper = new TrafficScraper(analysis.incident.nodes, own, { everyMs: analysis.scrapeMs });
+  for (const event of first.events) scraper.add(event);
+  scraper.scrapeUntil(horizonMs * 1000 + 1);
+  const titles = titlesOf(alerts);
+  const rows = alerts.flatMap(({ status }, index) =>
+    status === 'not-simulated'
+      ? []
+      : [{ name: titles[index] as string, periods: first.periods[index] ?? [] }],
+  );
+  return {
+    horizonMs,
+    incident: { startMs, endMs: Math.min(endMs, horizonMs) },
+    curves: [
+      curve(own, 'requests a second', `sum(rate(requests_total[${window}]))`, 'blue'),
+      curve(own, 'of them failed', failed, 'red'),
+      ...(acted === undefined
+        ? []
+        : [curve(acted.first.run.series, 'failed, if it acts', failed, 'green')]),
+    ],
+    rows: [...rows, ...(acted === undefined ? [] : actRows(acted))],
+  };
 }
 
-/** The notices of the first run, in their order. */
-function whoIsTold({ first, startMs }: AlertFigures): readonly string[] {
-  const told = first.alerts
-    .filter(({ firingMs }) => firingMs !== undefined)
-    .sort((a, b) => (a.firingMs as number) - (b.firingMs as number));
-  if (told.length === 0) return [];
-  const after = (ms: number | undefined): string =>
-    ms === undefined ? 'not before the end' : signed(ms - startMs);
-  return [
-    '<h2>Who is told, and when</h2>',
-    scrolling(
-      table(
-        told,
-        [
-          { head: 'after the start', cell: ({ firingMs }) => after(firingMs) },
-          { head: 'alert', cell: ({ alert }) => escaped(alert.rule.name) },
-          {
-            head: 'labels, which choose the receiver',
-            cell: ({ alert: { labels } }) => {
-              const { alertname: _, ...others } = labels;
-              return Object.keys(others).length === 0 ? 'none' : escaped(describeLabels(others));
-            },
-          },
-          {
-            head: 'text',
-            cell: ({ alert: { annotations } }) =>
-              escaped(annotations.summary ?? annotations.description ?? ''),
-          },
-          { head: 'resolved', cell: ({ endMs }) => after(endMs) },
-        ],
-        true,
-      ),
-      'Notices of the first run',
-    ),
-  ];
+function lead({ alerts, startMs, endMs, horizonMs }: AlertFigures): string {
+  const rules = alerts.filter(({ rule }) => rule !== undefined);
+  const skipped = rules.filter(({ status }) => status === 'not-simulated').length;
+  const [first] = rules
+    .flatMap(({ name, delaysMs }) => delaysMs.map((ms) => ({ name, ms })))
+    .sort((a, b) => a.ms - b.ms);
+  const result =
+    first !== undefined
+      ? `The first alert, ${first.name}, fires ${time(first.ms)} after its start at the earliest.`
+      : skipped === rules.length
+        ? 'None of the alerts can be simulated; the reasons are below.'
+        : 'No simulated alert fires because of it; the reasons are below.';
+  const rest =
+    skipped === 0 || skipped === rules.length
+      ? ''
+      : ` Not simulated: ${skipped} of ${rules.length} alerts.`;
+  return `An incident of ${time(Math.min(endMs, horizonMs) - startMs)}. ${result}${rest}`;
+}
+
+function tableOf({ head, rows }: Table, label: string): readonly string[] {
+  if (rows.length === 0) return [];
+  const columns = head.map((name, index) => ({
+    head: name,
+    cell: (row: readonly string[]) => escaped(row[index] ?? ''),
+  }));
+  return [scrolling(table(rows, columns, true), label)];
+}
+
+function sectionOf({ title, items }: Section): readonly string[] {
+  if (items.length === 0) return [];
+  // Selectors have no spaces to break at.
+  const list = items.map((item) =>
+    element('li', { style: 'overflow-wrap: anywhere' }, escaped(item)),
+  );
+  return [element('h2', {}, escaped(title)), element('ul', {}, list.join(''))];
+}
+
+function firstNotifications({ results: [run] }: AlertFigures): Table {
+  return {
+    head: ['first run, after the start', 'receiver', 'group', 'alerts', 'text'],
+    rows: (run?.notifications ?? []).map(({ atMs, receiver, group, firing, resolved }) => {
+      const { summary, description = '' } = firing[0]?.alert.annotations ?? {};
+      const counts = [
+        firing.length > 0 && `${firing.length} firing`,
+        resolved.length > 0 && `${resolved.length} resolved`,
+      ];
+      return [
+        time(atMs - (run?.startMs ?? 0)),
+        receiver,
+        describeLabels(group),
+        counts.filter(Boolean).join(', '),
+        summary ?? description,
+      ];
+    }),
+  };
 }
 
 function whatChanges(acted: ActingFigures): readonly string[] {
@@ -133,7 +184,7 @@ function whatChanges(acted: ActingFigures): readonly string[] {
     '<h2>What acting changes</h2>',
     paragraph(
       escaped(
-        `The same runs with a monitor inside, which scrapes the nodes by messages and acts: ${timesWords(acted)} After ±: half of the 95 % interval.`,
+        `The same runs with a monitor inside, which scrapes the nodes by messages and acts: ${timesWords(acted)} After ±: half of the 95 % interval. ${actingLimits}`,
       ),
     ),
     scrolling(
@@ -159,33 +210,12 @@ function actRows({ acts, first: { acted } }: ActingFigures): TimeLine['rows'] {
   });
 }
 
-interface Curve {
-  readonly name: string;
-  readonly expression: string;
-  readonly hue: Hue;
-}
-
-function curve(run: WatchedRun, horizonMs: number, { name, expression, hue }: Curve) {
+function pointsOf(series: SeriesStore, expression: string, stepMs: number, horizonMs: number) {
   const points: (readonly [atMs: number, value: number])[] = [];
-  for (let atMs = everyMs; atMs <= horizonMs; atMs += everyMs) {
-    const result = evaluate(expression, run.series, atMs);
+  for (let atMs = stepMs; atMs <= horizonMs; atMs += stepMs) {
+    const result = evaluate(expression, series, atMs);
     const value = result.type === 'vector' ? (result.samples[0]?.value ?? 0) : 0;
     points.push([atMs, Math.round(value * 1000) / 1000]);
   }
-  return { name, hue, points };
-}
-
-const signed = (ms: number): string =>
-  `${ms < 0 ? '−' : ''}${describeDuration(Math.round(Math.abs(ms) / 1000) * 1000)}`;
-
-const plain = ({ name, rule, runs, delaysMs, stayMs, falseAlarms }: AlertFigure) => ({
-  ...{ name, forMs: rule?.forMs ?? null, runs, delaysMs, stayMs, falseAlarms },
-});
-
-function range(ms: readonly number[]): string {
-  if (ms.length === 0) return 'no data';
-  const [least, most] = [Math.min(...ms), Math.max(...ms)].map((one) =>
-    describeDuration(Math.max(0, Math.round(one))),
-  );
-  return least === most ? `${least}` : `${least} to ${most}`;
+  return points;
 }

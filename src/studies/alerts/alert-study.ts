@@ -1,8 +1,5 @@
 /** "Which alert notices which incident?": the same rules in several incidents, and when each of them fires. */
-import type { Scenario } from '../../model/situation/scenario.ts';
-import type { AnySystem } from '../../model/system/system.ts';
 import { readRules } from '../../monitoring/rules/rule-file.ts';
-import { incidentSystem } from '../../patterns/incidents/system.ts';
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
 import type { FigureOptions } from '../../reports/page/figure-options.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
@@ -14,7 +11,7 @@ import {
   incidentMinutes,
 } from './alert-study-data.ts';
 import { alertStudyPage } from './alert-study-page.ts';
-import { longIncident } from './long-incident.ts';
+import { shopIncident } from './shop-incident.ts';
 import { usualRules } from './usual-rules.ts';
 
 /** Those that do not need the load of thousands of customers; the first ones are enough for the front page. */
@@ -26,14 +23,6 @@ const studied = [
   'slow-leak',
 ] as const;
 
-const minuteMs = 60_000;
-const long = {
-  startMs: 10 * minuteMs,
-  lengthMs: incidentMinutes * minuteMs,
-  endMs: (10 + incidentMinutes) * minuteMs,
-  perSecond: 1,
-} as const;
-
 export const alertStudyParts = studied.length;
 
 export function alertStudy({ quick, seed, progress, ...options }: FigureOptions) {
@@ -41,13 +30,14 @@ export function alertStudy({ quick, seed, progress, ...options }: FigureOptions)
   const rules = readRules(usualRules, 'rules.yml');
   const incidents = studied.slice(0, quick ? 3 : studied.length).map((name) => {
     progress(`alerts in the incident ${name}`, true);
-    const short = longIncident(name, long);
-    const incident: Scenario = {
-      ...short,
-      parameters: { ...short.parameters, policy: 'timeout' },
-    };
+    const incident = shopIncident(name, {
+      seed,
+      minutes: incidentMinutes,
+      minutesAfter: 0,
+      load: 1,
+    });
     const { alerts } = alertFigures(
-      { ...{ system: incidentSystem as AnySystem, incident, seed, runs }, watch: { everyMs } },
+      { incident, seed, runs, scrapeMs: everyMs, phases: 'random' },
       rules,
     );
     return { incident: name, alerts: alerts.map(rowOf) };
@@ -77,7 +67,7 @@ function cellsOf({ runs, incidents }: AlertStudyData): readonly Cell[] {
     afterMs !== null &&
     afterMs.min >= forMs &&
     afterMs.max <= forMs + 2 * everyMs;
-  const claim = 'fires after its own wait, and at most two looks of the monitor';
+  const claim = 'fires after its waiting time, plus at most one scrape and one evaluation interval';
   return [
     toleratedCell(
       ...(['alerts', 'a node is down', claim, 'Prometheus, alerting rules'] as const),

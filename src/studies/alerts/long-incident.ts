@@ -15,7 +15,7 @@ export interface LongIncident {
   readonly perSecond: number;
 }
 
-export const incidentNames = Object.keys(scenarios).filter((name) => name !== 'quiet');
+export const scenarioNames = Object.keys(scenarios).filter((name) => name !== 'quiet');
 
 /** In the short scenarios every incident begins at this time, with this load before it. */
 const shortStartMs = 1500;

@@ -1,7 +1,7 @@
 /** A time line as SVG: curves above, one row of bars for each alert below, the incident as a band behind both. */
 import { element, escaped } from '../../reports/page/markup.ts';
 import { colour, type Hue } from '../../reports/page/palette.ts';
-import type { SeenPeriod } from './alert-figures.ts';
+import type { SeenPeriod } from './observations.ts';
 
 export interface TimeLine {
   readonly horizonMs: number;

@@ -1,0 +1,229 @@
+/** Validates the options of `alerts` and turns them into an analysis. */
+import { UserMistake } from '../../index.ts';
+import { suggestion } from '../../model/data/errors.ts';
+import { legalDurationMs, type RuleGroup } from '../../monitoring/index.ts';
+import { parseMetricOverride, parseStatusOverride } from '../../monitoring/mapping/overrides.ts';
+import { readAlertmanagerConfig } from '../../monitoring/notifications/alertmanager-config.ts';
+import { actNames } from '../../patterns/incidents/control.ts';
+import { refuseOwnRoutes } from '../../patterns/incidents/monitored.ts';
+import { incidentSystem } from '../../patterns/incidents/system.ts';
+import type { Acting } from '../../studies/alerts/acting-figures.ts';
+import type { AlertAnalysis } from '../../studies/alerts/alert-figures.ts';
+import type { Incident } from '../../studies/alerts/incident.ts';
+import { scenarioIncident } from '../../studies/alerts/scenario-incident.ts';
+import {
+  incidentNames,
+  serviceDown,
+  shopIncident,
+  simulatedPerSecond,
+} from '../../studies/alerts/shop-incident.ts';
+import { readText } from '../files/files.ts';
+import type { Io } from '../io.ts';
+import { machinesOf, namedSystem } from './system-argument.ts';
+
+export interface AlertArguments {
+  readonly incident?: string;
+  readonly scenario?: string;
+  readonly set?: Readonly<Record<string, string>>;
+  readonly seed?: number | string;
+  readonly runs?: number;
+  readonly minutes?: number;
+  readonly load?: number;
+  readonly baselineErrors?: string;
+  readonly latency?: string;
+  readonly severity?: string;
+  readonly scrape?: string;
+  readonly evaluate?: string;
+  readonly prometheus?: string;
+  readonly map?: readonly string[];
+  readonly status?: readonly string[];
+  readonly buckets?: string;
+  readonly alertmanager?: string;
+  readonly expect?: readonly string[];
+  readonly for?: string;
+  readonly detect?: string;
+  readonly act?: Readonly<Record<string, string>>;
+  readonly stay?: boolean;
+  readonly series?: string;
+  readonly out?: string;
+  readonly confirm?: string;
+  readonly json?: boolean;
+}
+
+const maxScrapes = 200_000;
+
+export function versionOf({ prometheus = '2' }: AlertArguments): 2 | 3 {
+  if (prometheus === '2' || prometheus === '3') return Number(prometheus) as 2 | 3;
+  throw new UserMistake(`--prometheus is "${prometheus}"; it must be the major version, 2 or 3`);
+}
+
+export async function analysisOf(
+  given: AlertArguments,
+  groups: readonly RuleGroup[],
+  io: Io,
+): Promise<AlertAnalysis> {
+  const {
+    seed = 1,
+    runs = 5,
+    scrape = '15s',
+    evaluate = scrape,
+    map = [],
+    status = [],
+    alertmanager,
+  } = given;
+  const [scrapeMs, evaluationMs] = [
+    intervalOf(scrape, '--scrape'),
+    intervalOf(evaluate, '--evaluate'),
+  ];
+  const buckets = given.buckets?.split(',').map(Number);
+  if (buckets?.some((bound) => !(bound > 0 && Number.isFinite(bound))))
+    throw new UserMistake(
+      `--buckets is "${given.buckets}"; it must be a list of seconds, such as 0.1,0.5,1`,
+    );
+  const incident = await incidentOf(given, io);
+  const shortestMs = Math.min(
+    scrapeMs,
+    ...groups.map(({ intervalMs = evaluationMs }) => intervalMs),
+  );
+  if (incident.horizonMs / shortestMs > maxScrapes)
+    throw new UserMistake(
+      `a run of ${incident.horizonMs} ms has more than ${maxScrapes} intervals of ${shortestMs} ms; shorten the run, or scrape and evaluate less often`,
+    );
+  return {
+    incident,
+    seed,
+    runs,
+    scrapeMs,
+    evaluationMs,
+    version: versionOf(given),
+    forMs: given.for?.split(',').map((text) => legalDurationMs(text.trim(), '--for')),
+    detect: given.detect,
+    overrides: {
+      metrics: map.map(parseMetricOverride),
+      statuses: status.map(parseStatusOverride),
+      ...(buckets && { buckets }),
+    },
+    alertmanager:
+      alertmanager === undefined
+        ? undefined
+        : readAlertmanagerConfig(await readText(alertmanager, io), alertmanager),
+  };
+}
+
+function intervalOf(text: string, option: string): number {
+  const ms = legalDurationMs(text, option);
+  if (ms < 1000) throw new UserMistake(`${option} is ${text}; it must be 1s or longer`);
+  return ms;
+}
+
+/** The sign is required: 0.5 could be a half or half a percent. */
+function shareOf(text: string | undefined, option: string): number | undefined {
+  if (text === undefined) return undefined;
+  const share =
+    text === '0' ? 0 : /^[\d.]+%$/.test(text) ? Number(text.slice(0, -1)) / 100 : Number.NaN;
+  if (share <= 1) return share;
+  throw new UserMistake(
+    `${option} is "${text}"; it must be a percentage from 0% to 100%, such as 0.5%`,
+  );
+}
+
+/** A built-in incident, or a scenario of any system. */
+async function incidentOf(given: AlertArguments, io: Io): Promise<Incident> {
+  const { incident, scenario, seed = 1, minutes = 10, load, latency, set: parameters = {} } = given;
+  if (scenario !== undefined) return ownIncident(given, scenario, io);
+  const name = incident ?? 'dependency-down';
+  if (!incidentNames.includes(name))
+    throw new UserMistake(
+      `there is no incident "${name}"${suggestion(name, incidentNames)}; for a system of your own, write --incident FILE.ts --scenario NAME`,
+    );
+  if (name === serviceDown && given.severity !== undefined)
+    throw new UserMistake(
+      `--severity does not apply to ${serviceDown}, in which no request is served`,
+    );
+  if (load !== undefined && (load < 0.01 || load > 1e6))
+    throw new UserMistake(`--load is ${load}; it must be from 0.01 to 1000000 requests a second`);
+  const latencyMs = latency === undefined ? undefined : legalDurationMs(latency, '--latency');
+  if (latencyMs !== undefined && (latencyMs < 1 || latencyMs > 20_000))
+    throw new UserMistake(`--latency is ${latency}; it must be from 1ms to 20s`);
+  const baselineErrors = shareOf(given.baselineErrors, '--baseline-errors');
+  const severity = shareOf(given.severity, '--severity');
+  return shopIncident(name, {
+    seed,
+    minutes,
+    load,
+    baselineErrors,
+    latencyMs,
+    severity,
+    parameters,
+  });
+}
+
+async function ownIncident(given: AlertArguments, name: string, io: Io): Promise<Incident> {
+  const {
+    incident,
+    minutes,
+    load,
+    baselineErrors,
+    latency,
+    severity,
+    set: parameters = {},
+  } = given;
+  if (incident === undefined)
+    throw new UserMistake(
+      '--scenario belongs to a system; write --incident FILE.ts --scenario NAME',
+    );
+  const builtIn = { minutes, load, 'baseline-errors': baselineErrors, latency, severity };
+  for (const [option, value] of Object.entries(builtIn))
+    if (value !== undefined)
+      throw new UserMistake(
+        `--${option} is for the built-in incidents; a scenario has its own times and load`,
+      );
+  const system = machinesOf(await namedSystem(incident, io.cwd));
+  const scenario = system.scenarios?.[name];
+  if (scenario === undefined)
+    throw new UserMistake(
+      `${system.name} has no scenario "${name}"${suggestion(name, Object.keys(system.scenarios ?? {}))}`,
+    );
+  return scenarioIncident(name, { system, scenario, parameters });
+}
+
+/** The actions of `--act`: each rule is an alert of the files, and the system is the shop that can carry them out. */
+export function actingOf(
+  given: AlertArguments,
+  alerts: readonly string[],
+  { setup }: Incident,
+): Acting | undefined {
+  const { act, stay = false, load = 0, baselineErrors, severity } = given;
+  if (act === undefined) {
+    if (stay) throw new UserMistake('--stay belongs to --act RULE=ACTION');
+    return undefined;
+  }
+  if (setup === undefined)
+    throw new UserMistake(`--act needs a shop that is up; in ${serviceDown} it is down`);
+  if (setup.system.name !== incidentSystem.name)
+    throw new UserMistake(
+      `--act is for the built-in incidents, whose shop knows what to do; in ${setup.system.name}, send the notices of a monitor to a process of your own`,
+    );
+  if (load > simulatedPerSecond || baselineErrors !== undefined || severity !== undefined)
+    throw new UserMistake(
+      `--act simulates every request, so it takes neither --severity, --baseline-errors nor a --load above ${simulatedPerSecond}; --set errorPercent=3 adds errors`,
+    );
+  const acts = Object.entries(act).map(([alert, word]) => {
+    if (!alerts.includes(alert))
+      throw new UserMistake(
+        `--act ${alert}=${word}: the files have no alert ${alert}${suggestion(alert, alerts)}`,
+      );
+    const known = actNames.find((name) => name === word);
+    if (known === undefined)
+      throw new UserMistake(
+        `--act ${alert}=${word}: there is no action "${word}"${suggestion(word, actNames)}; it must be one of ${actNames.join(', ')}`,
+      );
+    return [alert, known] as const;
+  });
+  const { policy = 'none' } = { ...setup.scenario.parameters, ...setup.parameters };
+  refuseOwnRoutes(
+    String(policy),
+    acts.map(([, name]) => name),
+  );
+  return { acts: Object.fromEntries(acts), stays: stay };
+}

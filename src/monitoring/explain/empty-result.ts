@@ -1,0 +1,232 @@
+/** Why an expression had no result at any of the given times. */
+import { UserMistake } from '../../model/data/errors.ts';
+import { recordersOf } from '../history/lookback.ts';
+import type { MappedMetric } from '../mapping/map-metrics.ts';
+import { describeExpression, describeSelector, metricOf, operandsOf } from '../promql/describe.ts';
+import { describeDuration } from '../promql/duration.ts';
+import { type EvaluationOptions, evaluate } from '../promql/evaluate.ts';
+import type { Expression, Selector } from '../promql/expression.ts';
+import { binary } from '../promql/operators.ts';
+import type { Value } from '../promql/value.ts';
+import type { Rule } from '../rules/rule-file.ts';
+import { describeLabels, type SeriesStore } from '../series.ts';
+import { describeNumber, isNotSimulated, type Reason, shortened } from './reasons.ts';
+import { distinctReasons, scrapedSelectors, unmatched } from './selectors.ts';
+
+export interface Evaluated {
+  readonly store: SeriesStore;
+  readonly rules: readonly Rule[];
+  readonly mapping: readonly MappedMetric[];
+  readonly options: EvaluationOptions;
+}
+
+type Binary = Extract<Expression, { kind: 'binary' }>;
+
+const show = (expression: Expression): string => shortened(describeExpression(expression));
+const mirrored: Readonly<Record<string, string>> = {
+  '>': '<',
+  '<': '>',
+  '>=': '<=',
+  '<=': '>=',
+  '==': '==',
+  '!=': '!=',
+};
+
+export class EmptyResult {
+  readonly #run: Evaluated;
+  readonly #timesMs: readonly number[];
+  readonly #values = new Map<Expression, readonly Value[]>();
+  readonly #followed = new Map<Rule, readonly Reason[]>();
+
+  constructor(run: Evaluated, timesMs: readonly number[]) {
+    this.#run = run;
+    this.#timesMs = timesMs;
+  }
+
+  /** Empty if the expression had a result at some time. */
+  reasons(expression: Expression): readonly Reason[] {
+    if (this.#valuesOf(expression).some(hasResult)) return [];
+    if (expression.kind === 'selector') return this.#selector(expression);
+    if (expression.kind === 'binary') return distinctReasons(this.#binary(expression));
+    if (expression.kind === 'call' && expression.name.startsWith('absent'))
+      return [
+        { kind: 'not-absent', text: `${show(expression.args[0] as Expression)} was never absent` },
+      ];
+    const operands = operandsOf(expression);
+    const inner = operands.flatMap((operand) => this.reasons(operand));
+    if (inner.length > 0) return inner;
+    const window = operands.find((one) => one.kind === 'range' || one.kind === 'subquery');
+    if (window === undefined)
+      return [{ kind: 'no-data', text: `${show(expression)} had no result` }];
+    const length = describeDuration(window.rangeMs);
+    const text = `${show(expression)} needs two samples, and a window of ${length} never held more than one`;
+    return [{ kind: 'few-samples', text }];
+  }
+
+  #selector(selector: Selector): readonly Reason[] {
+    const { rules, store } = this.#run;
+    const recorded = recordersOf(selector, rules).flatMap((rule) => {
+      if (!this.#followed.has(rule)) {
+        // A rule can read itself.
+        this.#followed.set(rule, []);
+        this.#followed.set(rule, this.reasons(rule.expression));
+      }
+      return this.#followed.get(rule) ?? [];
+    });
+    if (recorded.length > 0) return recorded;
+    const text = `${describeSelector(selector)} had no sample from the start of the incident on`;
+    return [unmatched(selector, store) ?? { kind: 'no-data', text }];
+  }
+
+  #binary(expression: Binary): readonly Reason[] {
+    const { operator, left, right } = expression;
+    const [ofLeft, ofRight] = [
+      this.reasons(left),
+      operator === 'unless' ? [] : this.reasons(right),
+    ];
+    const both = [...ofLeft, ...ofRight];
+    // Either side is needed, so one that is not simulated decides, whatever the other did.
+    if (both.length > 0)
+      return operator !== 'or' && both.some(isNotSimulated) ? both.filter(isNotSimulated) : both;
+    if (operator === 'unless') {
+      const text = `whenever ${show(left)} held, so did ${show(right)} after \`unless\``;
+      return [{ kind: 'suppressed', text }];
+    }
+    if (operator in mirrored) {
+      const reasons = this.#comparison(expression);
+      if (reasons.length > 0) return reasons;
+    }
+    const [lefts, rights] = [this.#valuesOf(left), this.#valuesOf(right)];
+    const index = lefts.findIndex(
+      (value, at) => hasResult(value) && hasResult(rights[at] as Value),
+    );
+    if (index < 0)
+      return [
+        {
+          kind: 'no-data',
+          text: `${show(left)} and ${show(right)} never had a result at the same time`,
+        },
+      ];
+    const [a, b] = [lefts[index], rights[index]].map((value) =>
+      describeLabels((value?.type === 'vector' && value.samples[0]?.labels) || {}),
+    );
+    const text = `the two sides of \`${operator}\` have different labels, such as ${a} and ${b}`;
+    return [{ kind: 'label-mismatch', text }];
+  }
+
+  /** The value that came closest to the threshold; nothing if the two sides never matched. */
+  #comparison(expression: Binary): readonly Reason[] {
+    const { left, right } = expression;
+    const isMirrored = this.#valuesOf(left)[0]?.type === 'scalar';
+    const measured = isMirrored ? right : left;
+    const operator = isMirrored ? (mirrored[expression.operator] as string) : expression.operator;
+    const pairs = this.#valuesOf(left).flatMap((a, index) => {
+      const b = this.#valuesOf(right)[index] as Value;
+      const [lefts, rights] = matchedSides(expression, a, b);
+      return lefts.map((one, at) => {
+        const other = rights[at] as number;
+        return isMirrored ? { peak: other, threshold: one } : { peak: one, threshold: other };
+      });
+    });
+    if (pairs.length === 0) return [];
+    const distance = ({ peak, threshold }: (typeof pairs)[number]): number =>
+      Math.abs(peak - threshold);
+    const [closest] = pairs
+      .filter((pair) => !Number.isNaN(distance(pair)))
+      .sort((a, b) => distance(a) - distance(b));
+    const selectors = scrapedSelectors(measured, this.#run.rules);
+    const unused = selectors.flatMap((selector) => this.#unusedStatus(selector));
+    const isConstant = pairs.every(({ peak }) => Number.isNaN(peak) || peak === closest?.peak);
+    if (unused.length > 0 && isConstant) return unused;
+    if (closest === undefined)
+      return [
+        {
+          kind: 'no-data',
+          text: `${show(expression)} compared NaN at every evaluation, as after 0 / 0`,
+        },
+      ];
+    const { peak, threshold } = closest;
+    const verb = isConstant
+      ? 'stayed at'
+      : ({ '>': 'peaked at', '<': 'fell to' }[operator.charAt(0)] ?? 'came closest at');
+    const reason: Reason = {
+      kind: 'threshold',
+      expression: describeExpression(measured),
+      operator,
+      peak,
+      threshold,
+      metrics: [...new Set(selectors.flatMap((selector) => metricOf(selector) ?? []))],
+      text: `${show(measured)} ${verb} ${describeNumber(peak)}, and the rule needs ${operator} ${describeNumber(threshold)}`,
+    };
+    return [reason, ...(peak === 0 ? selectors.flatMap((one) => this.#counterStart(one)) : [])];
+  }
+
+  #unusedStatus(selector: Selector): readonly Reason[] {
+    const metric = this.#run.mapping.find(({ name }) => name === metricOf(selector));
+    const series = this.#run.store.select(selector.matchers);
+    const isUnused = ({ labels, values }: (typeof series)[number]): boolean =>
+      !values.at(-1) &&
+      (metric?.unusedStatuses ?? []).some((status) =>
+        Object.entries(status).every(([label, value]) => (labels[label] ?? '') === value),
+      );
+    if (series.length === 0 || !series.every(isUnused)) return [];
+    const text = `no simulated request has a status that ${describeSelector(selector)} selects`;
+    return [{ kind: 'unused-status', selector: describeSelector(selector), text }];
+  }
+
+  /** `rate` and `increase` miss what a counter had counted before its first scrape. */
+  #counterStart(selector: Selector): readonly Reason[] {
+    return this.#run.store
+      .select(selector.matchers)
+      .filter(({ timesMs, values }) => (timesMs[0] ?? 0) > 0 && (values[0] ?? 0) > 0)
+      .slice(0, 1)
+      .map(({ labels, values }) => ({
+        kind: 'counter-start',
+        text: `the counter ${describeLabels(labels)} began at ${values[0]}, not at 0, so its first increase is invisible; export it as 0 from the start`,
+      }));
+  }
+
+  #valuesOf(expression: Expression): readonly Value[] {
+    const { store, options } = this.#run;
+    const known = this.#values.get(expression);
+    if (known !== undefined) return known;
+    const values = this.#timesMs.map((atMs): Value => {
+      try {
+        const value = evaluate(expression, store, atMs, options);
+        // Only whether a window has samples matters here, and it can have millions.
+        return value.type === 'matrix'
+          ? { type: 'vector', samples: value.windows.map(({ labels }) => ({ labels, value: 0 })) }
+          : value;
+      } catch (error) {
+        if (error instanceof UserMistake) return { type: 'vector', samples: [] };
+        throw error;
+      }
+    });
+    this.#values.set(expression, values);
+    return values;
+  }
+}
+
+const hasResult = (value: Value): boolean => value.type !== 'vector' || value.samples.length > 0;
+
+/** The left and the right values of the pairs of series that the operator compares. */
+function matchedSides(
+  { matching }: Binary,
+  left: Value,
+  right: Value,
+): readonly [number[], number[]] {
+  const zero = (value: Value): Value =>
+    value.type === 'vector'
+      ? { type: 'vector', samples: value.samples.map(({ labels }) => ({ labels, value: 0 })) }
+      : { type: 'scalar', value: 0 };
+  const sum = (a: Value, b: Value): number[] => {
+    const result = binary({ operator: '+', bool: false, matching }, a, b, 2);
+    return result.type === 'vector' ? result.samples.map(({ value }) => value) : [];
+  };
+  try {
+    return [sum(left, zero(right)), sum(zero(left), right)];
+  } catch (error) {
+    if (error instanceof UserMistake) return [[], []];
+    throw error;
+  }
+}

@@ -1,0 +1,58 @@
+/** The reasons why an alert does not fire, as data with a sentence. */
+
+export type Reason = { readonly text: string } & (
+  | { readonly kind: 'missing-metric'; readonly metric: string }
+  | {
+      readonly kind: 'no-match';
+      readonly metric: string;
+      readonly matcher: string;
+      /** The values that the label has. */
+      readonly values: readonly string[];
+    }
+  /** The rule counts responses, such as 404, that no simulated request gets. */
+  | { readonly kind: 'unused-status'; readonly selector: string }
+  | {
+      readonly kind: 'threshold';
+      readonly expression: string;
+      readonly operator: string;
+      /** The value that came closest to the threshold. */
+      readonly peak: number;
+      readonly threshold: number;
+      /** The scraped metrics that the value is computed from. */
+      readonly metrics: readonly string[];
+    }
+  | {
+      readonly kind: 'pending';
+      readonly pendingMs: number;
+      readonly forMs: number;
+      readonly isPendingAtEnd: boolean;
+    }
+  | {
+      readonly kind: 'changing-labels';
+      readonly labels: readonly string[];
+      readonly heldMs: number;
+    }
+  | { readonly kind: 'error'; readonly rule: string; readonly fromMs: number }
+  | {
+      readonly kind:
+        | 'counter-start'
+        | 'few-samples'
+        | 'label-mismatch'
+        | 'no-data'
+        | 'no-baseline'
+        | 'not-absent'
+        | 'suppressed'
+        | 'healthy'
+        | 'normal';
+    }
+);
+
+/** Whether the reason lies in what the simulation lacks, so that nothing is known about the alert. */
+export const isNotSimulated = ({ kind }: Reason): boolean =>
+  kind === 'missing-metric' || kind === 'no-match' || kind === 'unused-status';
+
+export const describeNumber = (value: number): string => String(Number(value.toPrecision(4)));
+
+/** Long expressions are cut in the middle, where they differ least. */
+export const shortened = (text: string): string =>
+  text.length <= 160 ? text : `${text.slice(0, 100)} ... ${text.slice(-55)}`;

@@ -1,0 +1,75 @@
+/** Why a selector selects no series. */
+import { listed } from '../../model/data/listed.ts';
+import { recordersOf, withDependencies } from '../history/lookback.ts';
+import { describeMatcher, describeSelector, metricOf, selectorsOf } from '../promql/describe.ts';
+import type { Expression, Selector } from '../promql/expression.ts';
+import type { Rule } from '../rules/rule-file.ts';
+import { metricName, type SeriesStore } from '../series.ts';
+import { isNotSimulated, type Reason } from './reasons.ts';
+
+/** Undefined if it selects some. */
+export function unmatched(selector: Selector, store: SeriesStore): Reason | undefined {
+  if (store.select(selector.matchers).length > 0) return undefined;
+  const metric = metricOf(selector) ?? describeSelector(selector);
+  if (metric.startsWith('ALERTS'))
+    return { kind: 'no-data', text: `no alert matched ${describeSelector(selector)}` };
+  let series = store.select(selector.matchers.filter(({ label }) => label === metricName));
+  if (series.length === 0) {
+    const text = metric.includes(':')
+      ? `no rule of these files records ${metric}`
+      : `the simulation has no metric ${metric}`;
+    return { kind: 'missing-metric', metric, text };
+  }
+  for (const matcher of selector.matchers) {
+    const { label, operator, matches } = matcher;
+    const left = series.filter(({ labels }) => matches(labels[label] ?? ''));
+    if (left.length > 0) {
+      series = left;
+      continue;
+    }
+    const values = [...new Set(series.flatMap(({ labels }) => labels[label] ?? []))];
+    const names = new Set(series.flatMap(({ labels }) => Object.keys(labels)));
+    names.delete(metricName);
+    const text = `${describeMatcher(matcher)} matches no series of ${metric}: ${
+      values.length === 0
+        ? `none has the label ${label}${names.size === 0 ? '' : `, only ${listed([...names].sort())}`}`
+        : `${label} is ${values.length === 1 ? 'always' : 'one of'} ${values.slice(0, 20).join(', ')}${values.length > 20 ? ', ...' : ''}`
+    }`;
+    // `code!="ok"` selects nothing because no request failed, which is a result of the simulation.
+    if (label === 'code' && operator.startsWith('!') && values.length > 0)
+      return { kind: 'no-data', text };
+    return { kind: 'no-match', metric, matcher: describeMatcher(matcher), values, text };
+  }
+  return undefined;
+}
+
+/** The selectors of scraped metrics that the expression reads, directly or through recording rules. */
+export function scrapedSelectors(
+  expression: Expression,
+  rules: readonly Rule[],
+): readonly Selector[] {
+  const seen = new Set<Rule>();
+  const recording = selectorsOf(expression)
+    .flatMap((selector) => recordersOf(selector, rules))
+    .flatMap((rule) => withDependencies(rule, rules, seen));
+  return [expression, ...recording.map((rule) => rule.expression)]
+    .flatMap(selectorsOf)
+    .filter((selector) => recordersOf(selector, rules).length === 0);
+}
+
+/** What the expression reads and the simulation lacks. */
+export function missingInputs(
+  expression: Expression,
+  rules: readonly Rule[],
+  store: SeriesStore,
+): readonly Reason[] {
+  return distinctReasons(
+    scrapedSelectors(expression, rules)
+      .flatMap((selector) => unmatched(selector, store) ?? [])
+      .filter(isNotSimulated),
+  );
+}
+
+export const distinctReasons = (reasons: readonly Reason[]): readonly Reason[] => [
+  ...new Map(reasons.map((reason) => [reason.text, reason])).values(),
+];

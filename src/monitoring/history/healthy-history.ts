@@ -1,0 +1,165 @@
+/**
+ * The samples before time 0. The scrapes of a healthy period are repeated into the past at the full scrape rate, with
+ * counters that keep growing, so that `rate`, `count_over_time` and `offset` see what a server would have stored.
+ */
+import { UserMistake } from '../../model/data/errors.ts';
+import { describeDuration } from '../promql/duration.ts';
+import { instantSamples } from '../promql/evaluate.ts';
+import type { Sample } from '../promql/value.ts';
+import { recorded } from '../rules/evaluate-rules.ts';
+import type { RuleGroup } from '../rules/rule-file.ts';
+import { type TrafficScrapeOptions, TrafficScraper } from '../scrape/scraper.ts';
+import type { TrafficEvent } from '../scrape/traffic.ts';
+import { type Labels, labelsKey, type Series, SeriesStore } from '../series.ts';
+import { evaluationTimes, type WatchOptions } from '../watch.ts';
+import { lookbacksOf, type RecordedLookback } from './lookback.ts';
+
+export interface Scraping extends TrafficScrapeOptions {
+  readonly nodes: readonly string[];
+  readonly everyMs: number;
+  readonly horizonMs: number;
+}
+
+/** About 16 bytes each, and two copies are in memory. */
+const maxSamples = 40_000_000;
+
+export class HealthyHistory {
+  /** How far back the rules look. */
+  readonly lengthMs: number;
+  readonly #events: readonly TrafficEvent[];
+  readonly #scraping: Scraping;
+  readonly #periodMs: number;
+  readonly #periods: number;
+  readonly #past = new SeriesStore();
+  #samples = 0;
+
+  /** The first argument is the healthy period, from time 0 on. */
+  constructor(
+    { events, lengthMs }: { readonly events: readonly TrafficEvent[]; readonly lengthMs: number },
+    scraping: Scraping,
+    rules: readonly RuleGroup[],
+    watch: WatchOptions & { readonly evaluateEveryMs: number },
+  ) {
+    const { everyMs, nodes, offsetMs = 0 } = scraping;
+    this.#events = events;
+    this.#scraping = scraping;
+    this.#periodMs = Math.max(1, Math.floor(lengthMs / everyMs)) * everyMs;
+    const lookbacks = lookbacksOf(rules, this.#periodMs, watch.evaluateEveryMs);
+    this.lengthMs = lookbacks.selectors.reduce((most, { ms }) => Math.max(most, ms), 0);
+    this.#periods = Math.ceil((this.lengthMs + everyMs) / this.#periodMs);
+
+    const period = new SeriesStore();
+    const scraper = new TrafficScraper(nodes, period, scraping);
+    scraper.preload(events, this.#periodMs, this.#periods);
+    const growth = new Map(
+      scraper
+        .read()
+        .map(({ labels, value, isCounter }) => [
+          labelsKey(labels),
+          isCounter ? value / this.#periods : 0,
+        ]),
+    );
+    for (const event of events) if (event.atUs < this.#periodMs * 1000) scraper.add(event);
+    scraper.scrapeUntil(this.#periodMs * 1000);
+    const depths = new Map<Series, number>();
+    for (const { selector, ms } of lookbacks.selectors)
+      for (const series of period.select(selector.matchers))
+        depths.set(series, Math.max(ms, depths.get(series) ?? 0));
+    for (const [{ labels, timesMs, values }, depthMs] of depths) {
+      const pattern = new Array<number | null>(this.#periodMs / everyMs).fill(null);
+      for (const [index, atMs] of timesMs.entries())
+        pattern[(atMs - offsetMs) / everyMs] = values[index] as number | null;
+      const perPeriod = growth.get(labelsKey(labels)) ?? 0;
+      // The pattern lies in the first period after time 0.
+      const before = pattern.map((value) => (value === null ? null : value - perPeriod));
+      this.#repeat(labels, before, { lastMs: offsetMs - everyMs, everyMs, depthMs, perPeriod });
+    }
+    for (const one of lookbacks.recorded) this.#record(one, watch);
+  }
+
+  /** The history, followed by the scrapes of these events. */
+  followedBy(events: readonly TrafficEvent[]): SeriesStore {
+    const { nodes, horizonMs } = this.#scraping;
+    const store = this.#past.copy();
+    const scraper = new TrafficScraper(nodes, store, this.#scraping);
+    scraper.preload(this.#events, this.#periodMs, this.#periods);
+    for (const event of events) if (event.atUs <= horizonMs * 1000) scraper.add(event);
+    scraper.scrapeUntil(horizonMs * 1000 + 1);
+    return store;
+  }
+
+  /** Evaluates a recording rule during the last period, and repeats its results before that. */
+  #record(
+    { rule, group, ms: depthMs }: RecordedLookback,
+    watch: WatchOptions & { readonly evaluateEveryMs: number },
+  ): void {
+    const { intervalMs: everyMs = watch.evaluateEveryMs, queryOffsetMs = 0, limit = 0 } = group;
+    const options = { stepMs: watch.evaluateEveryMs, ...watch };
+    const samplesAt = (atMs: number): readonly Sample[] => {
+      try {
+        const samples = recorded(rule, instantSamples(rule.expression, this.#past, atMs, options));
+        return limit > 0 && samples.length > limit ? [] : samples;
+      } catch (error) {
+        // The evaluations of the run report the same error.
+        if (error instanceof UserMistake) return [];
+        throw error;
+      }
+    };
+    const firstLiveMs = (evaluationTimes(everyMs, everyMs, watch)[0] as number) - queryOffsetMs;
+    const lastMs = firstLiveMs - everyMs;
+    const count = Math.ceil(Math.min(depthMs + everyMs, this.#periodMs) / everyMs);
+    const patterns = new Map<string, { labels: Labels; values: (number | null)[] }>();
+    for (let index = 0; index < count; index++)
+      for (const { labels, value } of samplesAt(lastMs - (count - 1 - index) * everyMs)) {
+        const key = labelsKey(labels);
+        const pattern = patterns.get(key) ?? { labels, values: new Array(count).fill(null) };
+        pattern.values[index] = value;
+        patterns.set(key, pattern);
+      }
+    const periodBefore = new Map(
+      (depthMs + everyMs > this.#periodMs ? samplesAt(lastMs - this.#periodMs) : []).map(
+        ({ labels, value }) => [labelsKey(labels), value],
+      ),
+    );
+    for (const [key, { labels, values }] of patterns) {
+      // A recorded counter keeps growing from period to period; a rate or a ratio repeats.
+      const isCounter = values.every(
+        (one, index) => one !== null && one >= (values[index - 1] ?? one),
+      );
+      const grown = (values.at(-1) as number) - (periodBefore.get(key) ?? Number.NaN);
+      const perPeriod = isCounter && grown > 0 ? (grown * count * everyMs) / this.#periodMs : 0;
+      this.#repeat(labels, values, { lastMs, everyMs, depthMs, perPeriod });
+      // The first evaluation of the run replaces this stale marker if it still has the series.
+      this.#past.add(labels, firstLiveMs, null);
+    }
+  }
+
+  /** Adds a series that ends with the pattern at `lastMs`. Each earlier repetition is lower by `perPeriod`. */
+  #repeat(
+    labels: Labels,
+    pattern: readonly (number | null)[],
+    { lastMs, everyMs, depthMs, perPeriod }: Repetition,
+  ): void {
+    const count = Math.ceil(depthMs / everyMs) + 1;
+    this.#samples += count;
+    if (this.#samples > maxSamples)
+      throw new UserMistake(
+        `the rules look back ${describeDuration(depthMs)}, which needs more than ${maxSamples / 1e6} million samples of history; use a longer scrape interval, or fewer rule files at a time`,
+      );
+    const timesMs: number[] = [];
+    const values: (number | null)[] = [];
+    for (let age = count - 1; age >= 0; age--) {
+      const value = pattern[pattern.length - 1 - (age % pattern.length)] as number | null;
+      timesMs.push(lastMs - age * everyMs);
+      values.push(value === null ? null : value - Math.floor(age / pattern.length) * perPeriod);
+    }
+    this.#past.put({ labels, timesMs, values });
+  }
+}
+
+interface Repetition {
+  readonly lastMs: number;
+  readonly everyMs: number;
+  readonly depthMs: number;
+  readonly perPeriod: number;
+}

@@ -1,0 +1,61 @@
+/** Finds few label sets such that each selector matches one. Selectors that do not conflict share a set. */
+import { type Labels, type Matcher, withoutEmpty } from '../series.ts';
+import { valueMatching } from './label-values.ts';
+
+/** The matchers that one label set satisfies. */
+export interface LabelSet {
+  matchers: readonly Matcher[];
+  /** Only the labels that differ from those of the scraped node. */
+  labels: Labels;
+}
+
+export class LabelSets {
+  readonly sets: LabelSet[] = [];
+  readonly #target: Labels;
+
+  /** `target`: the labels that a series has without any mapping. */
+  constructor(target: Labels) {
+    this.#target = target;
+  }
+
+  /** The set that satisfies the matchers from now on; undefined if they contradict each other. */
+  add(matchers: readonly Matcher[]): LabelSet | undefined {
+    const satisfied = this.sets.find((set) => this.satisfies(set, matchers));
+    for (const set of satisfied === undefined ? this.sets : [satisfied]) {
+      const labels = this.solve([...set.matchers, ...matchers]);
+      if (labels === undefined) continue;
+      const isNew = (one: Matcher): boolean =>
+        !set.matchers.some(
+          ({ label, operator, value }) =>
+            label === one.label && operator === one.operator && value === one.value,
+        );
+      set.matchers = [...set.matchers, ...matchers.filter(isNew)];
+      set.labels = labels;
+      return set;
+    }
+    const labels = this.solve(matchers);
+    if (labels === undefined) return undefined;
+    this.sets.push({ matchers, labels });
+    return this.sets.at(-1);
+  }
+
+  satisfies({ labels }: LabelSet, matchers: readonly Matcher[]): boolean {
+    return matchers.every(({ label, matches }) =>
+      matches(labels[label] ?? this.#target[label] ?? ''),
+    );
+  }
+
+  solve(matchers: readonly Matcher[]): Labels | undefined {
+    const labels: Record<string, string> = {};
+    for (const label of new Set(matchers.map((one) => one.label))) {
+      const usual = this.#target[label] ?? '';
+      const value = valueMatching(
+        matchers.filter((one) => one.label === label),
+        [usual],
+      );
+      if (value === undefined) return undefined;
+      if (value !== usual) labels[label] = value;
+    }
+    return withoutEmpty(labels);
+  }
+}

@@ -1,0 +1,297 @@
+/** Decides under which metric names, labels and buckets the simulated traffic is exported, from what the rules select. */
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { only } from '../promql/value.ts';
+import type { Rule } from '../rules/rule-file.ts';
+import { targetLabels } from '../scrape/counted-marks.ts';
+import { type Labels, labelsKey, type Matcher, metricName, type SeriesStore } from '../series.ts';
+import {
+  clientBuckets,
+  conventionOf,
+  familyOf,
+  type Role,
+  roleOf,
+  unitsPerSecondOf,
+} from './conventions.ts';
+import { type LabelSet, LabelSets } from './label-sets.ts';
+import { valueMatching } from './label-values.ts';
+import type { MappingOverrides, MetricOverride } from './overrides.ts';
+import { type Selection, selectionsOf } from './selections.ts';
+import { type StatusLabel, statusLabelOf } from './status-labels.ts';
+
+export interface MappedMetric {
+  readonly name: string;
+  readonly role: Role;
+  readonly convention: string;
+  /** The nodes whose traffic it reports. */
+  readonly nodes: readonly string[];
+  readonly isProxy: boolean;
+  /** Each set reports all of that traffic. */
+  readonly labelSets: readonly Labels[];
+  readonly statuses: readonly StatusLabel[];
+  /** Statuses that rules select and no simulated request has, such as 404. Their counters stay at 0. */
+  readonly unusedStatuses: readonly Labels[];
+  readonly unitsPerSecond: number;
+  /** The values of `le` or of `quantile`. */
+  readonly bounds: readonly string[];
+}
+
+export interface MappingInput {
+  readonly rules: readonly Rule[];
+  /** The scrapes of a run under the simulator's own names. */
+  readonly own: SeriesStore;
+  readonly nodes: readonly string[];
+  /** Whether the nodes are the user's own, so that rules can be expected to name them. */
+  readonly isOwnSystem: boolean;
+  readonly version: 2 | 3;
+  readonly overrides: MappingOverrides;
+}
+
+interface Wanted extends Selection {
+  readonly role: Role;
+  readonly override: MetricOverride | undefined;
+}
+
+const isBound = ({ label }: Matcher): boolean => label === 'le' || label === 'quantile';
+const isOwnName = (metric: string): boolean =>
+  /^(requests_total|requests_in_flight|request_duration_seconds_(bucket|count|sum))$/.test(metric);
+
+export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
+  const { own, nodes, overrides } = input;
+  const serving = nodes.filter((node) =>
+    own
+      .all()
+      .some(({ labels }) => labels[metricName] === 'requests_total' && labels.instance === node),
+  );
+  const nodesOf = ({ override }: Wanted): readonly string[] => {
+    const source = override?.source;
+    if (source === undefined) return serving;
+    const found = nodes.filter((node) => node === source || targetLabels(node).job === source);
+    if (found.length > 0) return found;
+    throw new UserMistake(
+      `--map ${override?.text}: there is no node "${source}"${suggestion(source, nodes)}`,
+    );
+  };
+  const wanted = wantedOf(input).filter((one) => nodesOf(one).length > 0);
+  const requests = wanted.filter(({ role }) => role !== 'up');
+  const families = groupBy(requests, ({ metric }) => familyOf(metric));
+  const statuses = new Map([...families].map(([name, all]) => [name, statusesOf(all, overrides)]));
+  const statusesFor = ({ metric }: Wanted) => statuses.get(familyOf(metric)) ?? [];
+  const identityOf = (one: Wanted): readonly Matcher[] =>
+    one.matchers.filter(
+      (matcher) =>
+        !isBound(matcher) && !statusesFor(one).some(({ label }) => label === matcher.label),
+    );
+  const sets = new LabelSets(targetLabels(serving[0] ?? ''));
+  for (const one of requests) sets.add(identityOf(one));
+  const requestSets = [...sets.sets];
+  const up = upMetrics(wanted, sets, nodesOf);
+  const metrics = [...groupBy(requests, (one) => `${one.metric} ${nodesOf(one)}`).values()].map(
+    (all) => {
+      const first = all[0] as Wanted;
+      const { metric: name, role, override } = first;
+      const family = (families.get(familyOf(name)) ?? []).filter(
+        (one) => one.override?.source === override?.source,
+      );
+      const convention = conventionOf(name);
+      const unitsPerSecond = override?.unitsPerSecond ?? unitsPerSecondOf(name);
+      const selected = requestSets.filter((set) =>
+        family.some((one) => sets.satisfies(set, identityOf(one))),
+      );
+      return {
+        name,
+        role,
+        convention: override === undefined ? convention.name : '--map',
+        nodes: nodesOf(first),
+        isProxy: convention.isProxy === true,
+        labelSets: selected.map(({ labels }) => labels),
+        statuses: statusesFor(first),
+        unusedStatuses: distinct(family.flatMap((one) => unusedStatus(one, statusesFor(first)))),
+        unitsPerSecond,
+        bounds: boundsOf(all, unitsPerSecond, input),
+      };
+    },
+  );
+  return [...metrics, ...up];
+}
+
+/**
+ * The selections to export. Rules that use only the simulator's own request metrics, or only those of the user's
+ * system, are taken literally: there a matcher that selects nothing is an error to report, not a name to adopt.
+ */
+function wantedOf({ rules, own, isOwnSystem, overrides }: MappingInput): readonly Wanted[] {
+  const selections = selectionsOf(rules);
+  const { metrics = [], statuses = [] } = overrides;
+  const unused = metrics.find(({ appliesTo }) => !selections.some(appliesTo));
+  if (unused !== undefined) {
+    const names = selections.map(({ metric }) => metric);
+    const hint = suggestion(unused.text.replace(/[{=].*/, ''), names);
+    throw new UserMistake(`--map ${unused.text}: no rule selects this${hint}`);
+  }
+  for (const { label } of statuses)
+    if (!selections.some((one) => labelsIn(one).includes(label)))
+      throw new UserMistake(
+        `--status ${label}: no rule uses this label${suggestion(label, selections.flatMap(labelsIn))}`,
+      );
+  const byMetric = groupBy(selections, ({ metric }) => metric);
+  const ownNames = own.names();
+  const isOwn = (metric: string): boolean => isOwnName(metric) || ownNames.includes(metric);
+  const roles = new Map(
+    [...byMetric].map(([name, all]) => [name, roleOf(name, all.flatMap(labelsIn))]),
+  );
+  // `shop_errors_total` counts failed requests if the rules also use `shop_requests_total`.
+  for (const [name, role] of roles) {
+    const prefix = /^(.*?)(errors?|failures?)(_count)?(_total)?$/.exec(name)?.[1];
+    const isSibling = (other: string) =>
+      roles.get(other) === 'requests' && other.startsWith(`${prefix}request`);
+    if (role === undefined && prefix !== undefined && [...roles.keys()].some(isSibling))
+      roles.set(name, 'errors');
+  }
+  const isForeign = [...roles].some(([name, role]) => role !== undefined && !isOwn(name));
+  const adapts = isForeign || (!isOwnSystem && ![...roles.keys()].some(isOwnName));
+  const finds = ({ metric, matchers }: Selection): boolean =>
+    own.select(matchers).some(({ labels }) => labels[metricName] === metric);
+  return selections.flatMap((selection) => {
+    const { metric } = selection;
+    const override = metrics.findLast(({ appliesTo }) => appliesTo(selection));
+    const role = (): Role | undefined => {
+      if (override !== undefined) return override.roleOf(metric);
+      if (!adapts) return undefined;
+      if (metric === 'up') return finds(selection) ? undefined : 'up';
+      const family = selections.filter((one) => familyOf(one.metric) === familyOf(metric));
+      const isExported = isOwn(metric) && (!isOwnName(metric) || family.every(finds));
+      return isExported ? undefined : roles.get(metric);
+    };
+    const found = role();
+    return found === undefined ? [] : [{ ...selection, role: found, override }];
+  });
+}
+
+/** Jobs with these words in their name are not the service. */
+const infrastructure =
+  /exporter|prometheus|alertmanager|grafana|loki|tempo|jaeger|otel|collector|cadvisor|kube|etcd|blackbox|postgres|mysql|maria|mongo|redis|memcache|kafka|rabbit|elastic|minio|database|\bdb\b|^node$/i;
+
+/** `up{job="api"}` is the service, unless the request metrics have another job or the name is that of infrastructure. */
+function upMetrics(
+  wanted: readonly Wanted[],
+  sets: LabelSets,
+  nodesOf: (one: Wanted) => readonly string[],
+): readonly MappedMetric[] {
+  const services = sets.sets.map(({ matchers }) => matchers);
+  const isService = ({ matchers }: Wanted): boolean => {
+    const compatible = services.filter(
+      (others) => sets.solve([...others, ...matchers]) !== undefined,
+    );
+    const isNamed = compatible
+      .flat()
+      .some(({ value }) => matchers.some((one) => one.value === value));
+    const isInfrastructure = matchers.some(
+      ({ operator, value }) => operator[0] === '=' && infrastructure.test(value),
+    );
+    return isNamed || (!isInfrastructure && (services.length === 0 || compatible.length > 0));
+  };
+  const placed = wanted
+    .filter((one) => one.role === 'up' && (one.override !== undefined || isService(one)))
+    .map((one) => {
+      const isElsewhere = one.override?.source !== undefined;
+      const set: LabelSet | undefined = (isElsewhere ? new LabelSets({}) : sets).add(one.matchers);
+      return { one, set };
+    });
+  return [...groupBy(placed, ({ one }) => `${one.metric} ${nodesOf(one)}`).values()].map((all) => {
+    const { one: first } = all[0] as (typeof all)[number];
+    const kept = ['job', 'instance', ...all.flatMap(({ one }) => labelsIn(one))];
+    return {
+      name: first.metric,
+      role: 'up',
+      convention: first.override === undefined ? 'Prometheus' : '--map',
+      nodes: nodesOf(first),
+      isProxy: false,
+      labelSets: distinct(
+        all.flatMap(({ set }) => (set === undefined ? [] : [only(set.labels, kept)])),
+      ),
+      statuses: [],
+      unusedStatuses: [],
+      unitsPerSecond: 1,
+      bounds: [],
+    };
+  });
+}
+
+function statusesOf(
+  family: readonly Wanted[],
+  { statuses = [] }: MappingOverrides,
+): readonly StatusLabel[] {
+  const matchers = family.flatMap((one) => one.matchers);
+  const usual = conventionOf((family[0] as Wanted).metric).statusLabels;
+  return [...new Set([...usual, ...family.flatMap(labelsIn)])].flatMap(
+    (label) =>
+      statuses.find((one) => one.label === label) ??
+      statusLabelOf(
+        label,
+        matchers.filter((one) => one.label === label),
+      ) ??
+      [],
+  );
+}
+
+function unusedStatus({ matchers }: Wanted, statuses: readonly StatusLabel[]): readonly Labels[] {
+  const of = (label: string) => matchers.filter((one) => one.label === label);
+  const selects = (outcome: 'ok' | 'failed'): boolean =>
+    statuses.every((status) => of(status.label).every(({ matches }) => matches(status[outcome])));
+  if (selects('ok') || selects('failed')) return [];
+  const values = statuses.map(({ label, ok }) => [label, valueMatching(of(label), [ok])] as const);
+  return values.every(([, value]) => value !== undefined)
+    ? [Object.fromEntries(values) as Labels]
+    : [];
+}
+
+/** The usual buckets and those that the rules select, spelt as the rules do. Version 3 stores `1` as `1.0`. */
+function boundsOf(
+  all: readonly Wanted[],
+  unitsPerSecond: number,
+  { version, overrides }: MappingInput,
+) {
+  const { role, metric, override } = all[0] as Wanted;
+  if (role !== 'bucket' && role !== 'quantile') return [];
+  const scaled = (seconds: readonly number[]) =>
+    seconds.map((one) => Number((one * unitsPerSecond).toPrecision(12)));
+  const conventional = override === undefined ? conventionOf(metric).buckets : undefined;
+  const buckets = overrides.buckets
+    ? scaled(overrides.buckets)
+    : (conventional ?? scaled(clientBuckets));
+  const spell = (bound: number): string =>
+    version === 3 && Number.isInteger(bound) ? `${bound}.0` : `${bound}`;
+  const bounds = new Map((role === 'bucket' ? buckets : []).map((bound) => [bound, spell(bound)]));
+  for (const { matchers } of all) {
+    const own = matchers.filter(isBound);
+    const text = own.length === 0 ? undefined : valueMatching(own, [...bounds.values(), '+Inf']);
+    const bound = Number(text || Number.NaN);
+    if (!Number.isFinite(bound) || (role === 'bucket' && overrides.buckets && !bounds.has(bound)))
+      continue;
+    bounds.set(bound, version === 3 ? spell(bound) : (text as string));
+  }
+  if (role === 'quantile' && bounds.size === 0) return ['0.5', '0.9', '0.99'];
+  const sorted = [...bounds].sort(([a], [b]) => a - b).map(([, text]) => text);
+  return role === 'bucket' ? [...sorted, '+Inf'] : sorted;
+}
+
+const labelsIn = ({ matchers, groupedBy }: Selection): readonly string[] => [
+  ...matchers.map(({ label }) => label),
+  ...groupedBy,
+];
+
+const distinct = (all: readonly Labels[]): readonly Labels[] => [
+  ...new Map(all.map((labels) => [labelsKey(labels), labels])).values(),
+];
+
+function groupBy<T>(
+  items: readonly T[],
+  keyOf: (item: T) => string,
+): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}

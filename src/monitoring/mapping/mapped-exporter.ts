@@ -1,0 +1,116 @@
+/** Reads the mapped metrics from the counters of a node. */
+import type { NodeMetrics, Responses, ScrapedMetric } from '../scrape/node-metrics.ts';
+import type { MetricExporter } from '../scrape/scraper.ts';
+import { isSuccess } from '../scrape/traffic.ts';
+import { type Labels, labelsKey, metricName } from '../series.ts';
+import type { MappedMetric } from './map-metrics.ts';
+
+/** The windows of a summary of the Go client, and of Micrometer's maximum. */
+const quantileWindowUs = 600_000_000;
+const maxWindowUs = 120_000_000;
+
+export function mappedExporter(mapping: readonly MappedMetric[]): MetricExporter {
+  return {
+    bounds: mapping
+      .filter(({ role }) => role === 'bucket')
+      .flatMap((metric) => metric.bounds.map((bound) => secondsOf(bound, metric)))
+      .filter(Number.isFinite),
+    replaces: mapping.filter(({ role }) => role !== 'up').map(({ name }) => name),
+    read: (node, atUs) =>
+      mapping
+        .filter(
+          ({ nodes, isProxy, role }) =>
+            nodes.includes(node.node) && (node.isUp || isProxy || role === 'up'),
+        )
+        .flatMap((metric) => read(metric, node, atUs)),
+  };
+}
+
+const secondsOf = (bound: string, { unitsPerSecond }: MappedMetric): number =>
+  bound === '+Inf' ? Number.POSITIVE_INFINITY : Number(bound) / unitsPerSecond;
+
+function read(metric: MappedMetric, node: NodeMetrics, atUs: number): readonly ScrapedMetric[] {
+  const { name, role, nodes, labelSets } = metric;
+  const isCounter = !['up', 'in-flight', 'max', 'quantile'].includes(role);
+  const values = byStatus(metric, node).flatMap(({ status, responses }) =>
+    valuesOf(metric, node, responses, atUs).map(([bound, value]) => ({
+      own: { ...status, ...bound },
+      value,
+    })),
+  );
+  return labelSets
+    .filter(({ instance }) => instance === undefined || node.node === nodes[0])
+    .flatMap((set) =>
+      values.map(({ own, value }) => ({
+        labels: { ...node.target, ...set, ...own, [metricName]: name },
+        value,
+        isCounter,
+      })),
+    );
+}
+
+/** The series for failures exists from the start, as in a service that has failed at some time before. */
+function byStatus({ role, statuses, unusedStatuses, isProxy }: MappedMetric, node: NodeMetrics) {
+  const counts = (code: string): boolean => role !== (isSuccess(code) ? 'errors' : 'successes');
+  const statusOf = (code: string): Labels =>
+    Object.fromEntries(
+      statuses.map(({ label, ok, failed }) => {
+        // A system that fails with HTTP status codes keeps them.
+        const isHttp = /^\d{3}$/.test(code) && /^\d{3}$/.test(failed);
+        return [label, isSuccess(code) ? ok : isHttp ? code : failed];
+      }),
+    );
+  const groups = new Map<string, { readonly status: Labels; readonly responses: Responses[] }>();
+  const groupOf = (status: Labels) => {
+    const group = groups.get(labelsKey(status)) ?? { status, responses: [] };
+    groups.set(labelsKey(status), group);
+    return group;
+  };
+  const codes = role === 'in-flight' ? ['ok'] : ['ok', 'error'].filter(counts);
+  for (const status of [...codes.map(statusOf), ...unusedStatuses]) groupOf(status);
+  if (role !== 'in-flight')
+    for (const [code, responses] of isProxy ? node.proxied : node.responses)
+      if (counts(code)) groupOf(statusOf(code)).responses.push(responses);
+  return [...groups.values()];
+}
+
+function valuesOf(
+  metric: MappedMetric,
+  node: NodeMetrics,
+  responses: readonly Responses[],
+  atUs: number,
+): readonly (readonly [bound: Labels, value: number])[] {
+  const { role, bounds, unitsPerSecond } = metric;
+  const sum = (of: (one: Responses) => number): number =>
+    responses.reduce((total, one) => total + of(one), 0);
+  const recent = (windowUs: number) =>
+    responses.flatMap((one) => one.since(atUs - windowUs)).sort((a, b) => a.seconds - b.seconds);
+  switch (role) {
+    case 'up':
+      return [[{}, Number(node.isUp)]];
+    case 'in-flight':
+      return [[{}, node.inFlight]];
+    case 'started':
+      return [[{}, sum(({ count }) => count) + node.inFlight]];
+    case 'sum':
+      return [[{}, sum(({ seconds }) => seconds) * unitsPerSecond]];
+    case 'bucket':
+      return bounds.map((le) => [{ le }, sum((one) => one.upTo(secondsOf(le, metric)))]);
+    case 'max':
+      return [[{}, (recent(maxWindowUs).at(-1)?.seconds ?? 0) * unitsPerSecond]];
+    case 'quantile': {
+      const sorted = recent(quantileWindowUs);
+      const total = sorted.reduce((all, { count }) => all + count, 0);
+      return bounds.map((quantile) => {
+        let below = 0;
+        const found = sorted.find(({ count }) => {
+          below += count;
+          return below >= Number(quantile) * total;
+        });
+        return [{ quantile }, (found?.seconds ?? Number.NaN) * unitsPerSecond];
+      });
+    }
+    default:
+      return [[{}, sum(({ count }) => count)]];
+  }
+}

@@ -1,0 +1,75 @@
+/** The user's corrections of the mapping. */
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { describeMatcher, metricOf } from '../promql/describe.ts';
+import { parseExpression } from '../promql/parse.ts';
+import { metricName } from '../series.ts';
+import { durationRoleOf, familyOf, type Role } from './conventions.ts';
+import type { Selection } from './selections.ts';
+import type { StatusLabel } from './status-labels.ts';
+
+export interface MappingOverrides {
+  readonly metrics?: readonly MetricOverride[];
+  readonly statuses?: readonly StatusLabel[];
+  /** In seconds, for every mapped histogram. */
+  readonly buckets?: readonly number[];
+}
+
+export interface MetricOverride {
+  readonly text: string;
+  readonly appliesTo: (selection: Selection) => boolean;
+  /** Undefined: the metric is not exported. */
+  readonly roleOf: (metric: string) => Role | undefined;
+  readonly unitsPerSecond: number | undefined;
+  /** A node or a job. Default: the nodes that serve requests. */
+  readonly source: string | undefined;
+}
+
+const kinds = [
+  'requests',
+  'errors',
+  'successes',
+  'duration',
+  'duration-ms',
+  'in-flight',
+  'up',
+  'none',
+];
+
+/** `SELECTOR=KIND` or `SELECTOR=KIND:NODE`, as in `up{job="db"}=up:payments`. */
+export function parseMetricOverride(text: string): MetricOverride {
+  const [, selector = '', kind = '', source] = /^(.+)=([\w-]+)(?::([^=]+))?$/.exec(text) ?? [];
+  const expression = selector === '' ? undefined : parseExpression(selector);
+  const name = expression?.kind === 'selector' ? metricOf(expression) : undefined;
+  if (expression?.kind !== 'selector' || name === undefined)
+    throw new UserMistake(
+      `--map is "${text}"; write METRIC=KIND, as in --map orders_total=requests`,
+    );
+  if (!kinds.includes(kind))
+    throw new UserMistake(`--map ${text}: there is no kind "${kind}"${suggestion(kind, kinds)}`);
+  const isDuration = kind.startsWith('duration');
+  const required = expression.matchers
+    .filter(({ label }) => label !== metricName)
+    .map(describeMatcher);
+  return {
+    text,
+    appliesTo: ({ metric, matchers }) =>
+      (metric === name || familyOf(metric) === (isDuration ? familyOf(name) : name)) &&
+      required.every((one) => matchers.map(describeMatcher).includes(one)),
+    roleOf: (metric) => {
+      if (kind === 'none') return undefined;
+      return isDuration ? durationRoleOf(metric) : (kind as Role);
+    },
+    unitsPerSecond: isDuration ? (kind === 'duration' ? 1 : 1000) : undefined,
+    source,
+  };
+}
+
+/** `LABEL=OK,FAILED`, as in `status=200,503`. */
+export function parseStatusOverride(text: string): StatusLabel {
+  const [, label, ok = '', failed = ''] = /^([^=]+)=([^,]*),([^,]*)$/.exec(text) ?? [];
+  if (label === undefined || ok === failed)
+    throw new UserMistake(
+      `--status is "${text}"; write LABEL=OK,FAILED with two different values, as in --status code=200,503`,
+    );
+  return { label, ok, failed };
+}

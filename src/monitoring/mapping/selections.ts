@@ -1,0 +1,68 @@
+/** What the rules select of the scraped metrics, including what they select of it through recording rules. */
+import { recordersOf } from '../history/lookback.ts';
+import { describeSelector, metricOf, operandsOf } from '../promql/describe.ts';
+import type { Expression } from '../promql/expression.ts';
+import type { Rule } from '../rules/rule-file.ts';
+import { type Matcher, metricName } from '../series.ts';
+
+export interface Selection {
+  readonly metric: string;
+  /** Without the one for the name. */
+  readonly matchers: readonly Matcher[];
+  /** The labels of the `by` clauses around it. */
+  readonly groupedBy: readonly string[];
+}
+
+/** `job:errors:rate5m{job="api"}` needs the label `job="api"` on the metrics that it is recorded from. */
+export function selectionsOf(rules: readonly Rule[]): readonly Selection[] {
+  const recordedNames = new Set(rules.flatMap(({ kind, name }) => (kind === 'record' ? name : [])));
+  const found = new Map<string, Selection>();
+  const followed = new Map<Rule, Set<string>>();
+  const visit = (
+    expression: Expression,
+    outer: readonly Matcher[],
+    groupedBy: readonly string[],
+  ) => {
+    if (expression.kind !== 'selector') {
+      const inner = outer.filter(({ label }) => keepsLabel(expression, label));
+      const by = expression.kind === 'aggregation' && expression.by ? expression.labels : groupedBy;
+      for (const operand of operandsOf(expression)) visit(operand, inner, by);
+      return;
+    }
+    const metric = metricOf(expression);
+    if (metric === undefined) return;
+    const own = expression.matchers.filter(({ label }) => label !== metricName);
+    const matchers = [...new Set([...own, ...outer])];
+    if (!recordedNames.has(metric))
+      found.set(`${metric} ${describeSelector({ matchers })} ${groupedBy}`, {
+        metric,
+        matchers,
+        groupedBy,
+      });
+    for (const rule of recordersOf(expression, rules)) {
+      const inherited = matchers.filter(({ label }) => !(label in rule.labels));
+      const key = describeSelector({ matchers: inherited });
+      const keys = followed.get(rule) ?? new Set();
+      if (keys.has(key) || keys.size >= maxVariants) continue;
+      followed.set(rule, keys.add(key));
+      visit(rule.expression, inherited, []);
+    }
+  };
+  for (const rule of rules) visit(rule.expression, [], []);
+  return [...found.values()];
+}
+
+/** Bounds the work for recording rules that read each other. */
+const maxVariants = 100;
+
+/** Whether the label of the result comes from the operands. */
+function keepsLabel(expression: Expression, label: string): boolean {
+  if (expression.kind === 'aggregation')
+    return (
+      /^(top|bottom)k$/.test(expression.operator) ||
+      expression.by === expression.labels.includes(label)
+    );
+  if (expression.kind !== 'call') return true;
+  const [, target] = expression.args;
+  return expression.name !== 'scalar' && !(target?.kind === 'string' && target.value === label);
+}

@@ -1,0 +1,76 @@
+/** Chooses the label values of successful and failed requests, such as `status="200"` and `status="500"`. */
+import type { Matcher } from '../series.ts';
+
+export interface StatusLabel {
+  readonly label: string;
+  readonly ok: string;
+  readonly failed: string;
+}
+
+type Pairs = readonly (readonly [ok: string, failed: string])[];
+
+const pairs = (oks: string, failures: string): Pairs =>
+  oks.split(' ').flatMap((ok) => failures.split(' ').map((failed) => [ok, failed] as const));
+const inCases = (lower: Pairs): Pairs =>
+  [
+    (word: string) => word,
+    (word: string) => word.toUpperCase(),
+    (word: string) => word.charAt(0).toUpperCase() + word.slice(1),
+  ].flatMap((cased) => lower.map(([ok, failed]) => [cased(ok), cased(failed)] as const));
+
+const http = [...pairs('200', '500 503 504 502'), ...pairs('2xx', '5xx'), ...pairs('2XX', '5XX')];
+const words = inCases(
+  pairs('success ok succeeded', 'error failure failed fail server_error timeout'),
+);
+const grpc = [
+  ...pairs('OK', 'Unavailable Internal DeadlineExceeded Unknown'),
+  ...pairs('OK', 'UNAVAILABLE INTERNAL DEADLINE_EXCEEDED UNKNOWN'),
+  ...pairs('ok', 'unavailable internal deadline_exceeded unknown'),
+];
+const grpcNumbers = pairs('0', '14 13 4 2');
+const spans = pairs('STATUS_CODE_UNSET STATUS_CODE_OK', 'STATUS_CODE_ERROR');
+
+/** The candidates for a label, the most usual first. */
+const vocabularies: readonly (readonly [label: RegExp, candidates: Pairs])[] = [
+  [/^(rpc_grpc_status_code|grpc_response_status)$/, [...grpcNumbers, ...grpc]],
+  [/^grpc_(code|status|status_code)$/, [...grpc, ...grpcNumbers]],
+  [/^outcome$/, [...pairs('SUCCESS', 'SERVER_ERROR'), ...words]],
+  [/^(is_)?(success(ful)?|ok)$/, inCases(pairs('true', 'false'))],
+  [
+    /^(is_|has_)?(err|error|failed|exception|error_type)$/,
+    [
+      ['', 'timeout'],
+      ...pairs('None none', 'TimeoutException'),
+      ...inCases(pairs('false', 'true')),
+    ],
+  ],
+  [/^response_flags$/, pairs('-', 'UF UT UC UH')],
+  [/_class$/, [...http.slice(4), ...pairs('2', '5'), ...http]],
+  [/^(result|classification)$/, [...words, ...http]],
+  [
+    /(^|_)(status|code|statuscode)$|[sS]tatusCode$/,
+    [...http, ...words, ...grpc, ...spans, ...grpcNumbers],
+  ],
+];
+
+const identifying =
+  /job|instance|namespace|service|pod|app|cluster|env|path|route|uri|url|handler|method|host|ingress|name|^le$|^quantile$/;
+
+/**
+ * The values that most matchers tell apart; undefined if the label is not a status. A label with another name is a
+ * status if it is matched against one, as in `type="error"`.
+ */
+export function statusLabelOf(
+  label: string,
+  matchers: readonly Matcher[],
+): StatusLabel | undefined {
+  const known = vocabularies.find(([name]) => name.test(label))?.[1];
+  if (known === undefined && identifying.test(label)) return undefined;
+  let best: StatusLabel | undefined;
+  let bestScore = known === undefined ? 0 : -1;
+  for (const [ok, failed] of known ?? [...http, ...words]) {
+    const separated = matchers.filter(({ matches }) => matches(ok) !== matches(failed)).length;
+    if (separated > bestScore) [best, bestScore] = [{ label, ok, failed }, separated];
+  }
+  return best;
+}

@@ -1,0 +1,136 @@
+/** The notifications that Alertmanager sends for the alerts of a run. */
+import { only } from '../promql/value.ts';
+import { type Labels, labelsKey, matchesAll } from '../series.ts';
+import type { AlertPeriod } from '../watch.ts';
+import type { AlertmanagerConfig, Receiver, Route } from './alertmanager-config.ts';
+
+export interface Notification {
+  readonly atMs: number;
+  readonly receiver: string;
+  /** The labels that the alerts are grouped by. */
+  readonly group: Labels;
+  /** Empty if it only reports resolved alerts. */
+  readonly firing: readonly AlertPeriod[];
+  readonly resolved: readonly AlertPeriod[];
+  /** Time intervals of the route, which could have muted it. */
+  readonly timeIntervals: readonly string[];
+}
+
+interface Group {
+  readonly route: Route;
+  readonly labels: Labels;
+  /** In the order in which they fire. */
+  readonly periods: AlertPeriod[];
+}
+
+/** `waitsOut`: a group that has sent nothing by the end still gets its next flush, as if its alerts went on. */
+export function notificationsOf(
+  periods: readonly AlertPeriod[],
+  config: AlertmanagerConfig,
+  endMs: number,
+  waitsOut = false,
+): readonly Notification[] {
+  const fired = periods
+    .filter(({ firingMs }) => firingMs !== undefined)
+    .sort((a, b) => firingOf(a) - firingOf(b));
+  const groups = new Map<Route, Map<string, Group>>();
+  for (const period of fired)
+    for (const route of routesOf(config.route, period.alert.labels)) {
+      const { labels: all } = period.alert;
+      const labels = route.groupBy === 'all' ? all : only(all, route.groupBy);
+      const ofRoute = groups.get(route) ?? new Map<string, Group>();
+      const group = ofRoute.get(labelsKey(labels)) ?? { route, labels, periods: [] };
+      group.periods.push(period);
+      groups.set(route, ofRoute.set(labelsKey(labels), group));
+    }
+  const isInhibited = ({ alert: { labels } }: AlertPeriod, atMs: number): boolean =>
+    config.inhibitRules.some(
+      ({ source, target, equal }) =>
+        matchesAll(target, labels) &&
+        fired.some(
+          (other) =>
+            isFiring(other, atMs) &&
+            matchesAll(source, other.alert.labels) &&
+            // Alerts that match both sides do not inhibit each other, nor themselves.
+            !(matchesAll(source, labels) && matchesAll(target, other.alert.labels)) &&
+            equal.every((name) => labels[name] === other.alert.labels[name]),
+        ),
+    );
+  return [...groups.values()]
+    .flatMap((ofRoute) => [...ofRoute.values()])
+    .flatMap((group) => {
+      const receiver = config.receivers.get(group.route.receiver) as Receiver;
+      if (!receiver.hasIntegrations) return [];
+      const sent = flushes(group, receiver, isInhibited, endMs);
+      if (sent.length > 0 || !waitsOut) return sent;
+      return flushes(group, receiver, isInhibited, endMs + group.route.groupWaitMs).slice(0, 1);
+    })
+    .sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The deepest matching routes. The search stops at the first matching child without `continue`. */
+function routesOf(route: Route, labels: Labels): readonly Route[] {
+  if (!matchesAll(route.matchers, labels)) return [];
+  const found: Route[] = [];
+  for (const child of route.routes) {
+    const matched = routesOf(child, labels);
+    found.push(...matched);
+    if (matched.length > 0 && !child.continues) break;
+  }
+  return found.length > 0 ? found : [route];
+}
+
+const firingOf = ({ firingMs }: AlertPeriod): number => firingMs as number;
+const keyOf = ({ alert }: AlertPeriod): string => labelsKey(alert.labels);
+const isFiring = (period: AlertPeriod, atMs: number): boolean =>
+  firingOf(period) <= atMs && atMs < (period.endMs ?? Number.POSITIVE_INFINITY);
+
+/**
+ * A group is flushed `group_wait` after its first alert, then every `group_interval` until it is empty. A flush
+ * notifies if the alerts differ from those in the notification log, or if `repeat_interval` has passed.
+ */
+function flushes(
+  { route, labels, periods }: Group,
+  { sendsResolved }: Receiver,
+  isInhibited: (period: AlertPeriod, atMs: number) => boolean,
+  endMs: number,
+): readonly Notification[] {
+  const sent: Notification[] = [];
+  const alerts = new Map<string, AlertPeriod>();
+  let log = { atMs: 0, firing: new Set<string>(), resolved: new Set<string>() };
+  let next = 0;
+  for (let atMs = 0; alerts.size > 0 || next < periods.length; ) {
+    atMs =
+      alerts.size > 0
+        ? atMs + route.groupIntervalMs
+        : firingOf(periods[next] as AlertPeriod) + route.groupWaitMs;
+    if (atMs > endMs) break;
+    for (let one = periods[next]; one !== undefined && firingOf(one) <= atMs; one = periods[++next])
+      alerts.set(keyOf(one), one);
+    const visible = [...alerts.values()].filter((one) => !isInhibited(one, atMs));
+    for (const [key, one] of alerts) if (!isFiring(one, atMs)) alerts.delete(key);
+    if (visible.length === 0) continue;
+    const firing = visible.filter((one) => isFiring(one, atMs));
+    const resolved = visible.filter((one) => !isFiring(one, atMs));
+    const isDue =
+      firing.length === 0
+        ? log.firing.size > 0
+        : firing.some((one) => !log.firing.has(keyOf(one))) ||
+          (sendsResolved && resolved.some((one) => !log.resolved.has(keyOf(one)))) ||
+          // The log entry is written after the flush, so an interval that is exactly over does not count yet.
+          log.atMs < atMs - route.repeatIntervalMs;
+    if (!isDue) continue;
+    log = { atMs, firing: new Set(firing.map(keyOf)), resolved: new Set(resolved.map(keyOf)) };
+    const { receiver, timeIntervals } = route;
+    if (firing.length > 0 || sendsResolved)
+      sent.push({
+        atMs,
+        receiver,
+        group: labels,
+        firing,
+        resolved: sendsResolved ? resolved : [],
+        timeIntervals,
+      });
+  }
+  return sent;
+}

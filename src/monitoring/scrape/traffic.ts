@@ -1,0 +1,132 @@
+/** What a monitor can observe of a run, as a list of events that can be stored, weighted and scraped again. */
+import type { NodeId } from '../../model/machine/effects.ts';
+import type { RunListener } from '../../simulator/options.ts';
+import type { Labels } from '../series.ts';
+import { meaningOf } from './counted-marks.ts';
+
+/** `count` is the number of requests or marks that the event stands for. */
+export type TrafficEvent = { readonly node: NodeId; readonly atUs: number } & (
+  | { readonly type: 'begin'; readonly count: number; readonly request: Request }
+  | {
+      readonly type: 'end';
+      readonly count: number;
+      readonly request: Request;
+      readonly code: string;
+    }
+  /** A request for a node that is down. Only a proxy in front of the node sees it. */
+  | { readonly type: 'unreachable'; readonly count: number }
+  | {
+      readonly type: 'count';
+      readonly count: number;
+      readonly metric: string;
+      readonly labels: Labels;
+    }
+  | { readonly type: 'crash' }
+  | { readonly type: 'up'; readonly isUp: boolean }
+);
+
+/** The two events of a request share this object. */
+export interface Request {
+  readonly beganUs: number;
+}
+
+/** A partial response, such as that of a fallback, is a success. */
+export const isSuccess = (code: string): boolean => code === 'ok' || code === 'degraded';
+
+const noLabels: Labels = {};
+
+/** Translates the marks, messages and crashes of a run into events. */
+export function trafficListener(emit: (event: TrafficEvent) => void): Required<RunListener> {
+  const open = new Map<NodeId, Map<string, Request>>();
+  return {
+    effect: (effect, node, atUs) => {
+      if (effect.type === 'send') {
+        const labels = { type: effect.envelope.message.type };
+        emit({ type: 'count', node, atUs, count: 1, metric: 'messages_sent_total', labels });
+      }
+      if (effect.type !== 'mark') return;
+      const meaning = meaningOf(effect);
+      if (meaning.type === 'counts') {
+        emit({ type: 'count', node, atUs, count: 1, metric: meaning.metric, labels: noLabels });
+        return;
+      }
+      const requests = open.get(node) ?? new Map<string, Request>();
+      open.set(node, requests);
+      const known = requests.get(meaning.call);
+      // An operation that is started again is the same request.
+      if (meaning.type === 'begins' && known === undefined) {
+        const request = { beganUs: atUs };
+        requests.set(meaning.call, request);
+        emit({ type: 'begin', node, atUs, count: 1, request });
+      } else if (meaning.type === 'ends' && known !== undefined) {
+        requests.delete(meaning.call);
+        emit({ type: 'end', node, atUs, count: 1, request: known, code: meaning.code });
+      }
+    },
+    crashed: (node, atUs) => {
+      open.delete(node);
+      emit({ type: 'crash', node, atUs });
+    },
+    isUp: (node, isUp, atUs) => emit({ type: 'up', node, atUs, isUp }),
+  };
+}
+
+/**
+ * Multiplies the counts by a factor that depends on the time; for a request, on the time at which it began. Counts
+ * stay whole numbers: remainders are carried to the next event of the same kind.
+ */
+export function weighted(
+  events: readonly TrafficEvent[],
+  factorAt: (atMs: number) => number,
+): readonly TrafficEvent[] {
+  const remainders = new Map<string, number>();
+  const counts = new Map<Request, number>();
+  const result: TrafficEvent[] = [];
+  for (const event of events) {
+    if (!('count' in event)) {
+      result.push(event);
+      continue;
+    }
+    let count: number;
+    if (event.type === 'end') count = counts.get(event.request) ?? 0;
+    else {
+      const key = `${event.node} ${event.type === 'count' ? counterKey(event) : event.type}`;
+      const exact = event.count * factorAt(event.atUs / 1000) + (remainders.get(key) ?? 0.5);
+      count = Math.floor(exact);
+      remainders.set(key, exact - count);
+      if (event.type === 'begin') counts.set(event.request, count);
+    }
+    if (count > 0) result.push(count === event.count ? event : { ...event, count });
+  }
+  return result;
+}
+
+/** The events from this time on, with that time as 0. */
+export function eventsFrom(
+  events: readonly TrafficEvent[],
+  fromMs: number,
+): readonly TrafficEvent[] {
+  if (fromMs === 0) return events;
+  const fromUs = fromMs * 1000;
+  return events.flatMap((event): readonly TrafficEvent[] => {
+    const atUs = event.atUs - fromUs;
+    if (!('request' in event)) return atUs < 0 ? [] : [{ ...event, atUs }];
+    const beganUs = event.request.beganUs - fromUs;
+    return beganUs < 0 ? [] : [{ ...event, atUs, request: { beganUs } }];
+  });
+}
+
+export function counterKey({
+  metric,
+  labels,
+}: {
+  readonly metric: string;
+  readonly labels: Labels;
+}) {
+  let key = metric;
+  for (const name in labels) key += `\u0000${labels[name]}`;
+  return key;
+}
+
+export const merged = (...lists: readonly (readonly TrafficEvent[])[]): readonly TrafficEvent[] =>
+  lists.flat().sort((a, b) => a.atUs - b.atUs);

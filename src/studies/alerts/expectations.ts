@@ -1,0 +1,180 @@
+/** Expectations such as "pages within 5m, and never when healthy", and whether the runs meet them. */
+import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import type { Verdict } from '../../model/system/property.ts';
+import {
+  type AlertmanagerConfig,
+  parseMatchers,
+} from '../../monitoring/notifications/alertmanager-config.ts';
+import type { Notification } from '../../monitoring/notifications/notify.ts';
+import { describeDuration, legalDurationMs } from '../../monitoring/promql/duration.ts';
+import { matcherOf } from '../../monitoring/promql/regex.ts';
+import type { AlertRule } from '../../monitoring/rules/rule-file.ts';
+import { type Matcher, matchesAll } from '../../monitoring/series.ts';
+import type { AlertPeriod } from '../../monitoring/watch.ts';
+import type { AlertFigures, RunResult } from './alert-figures.ts';
+import { time } from './alert-words.ts';
+
+export interface Expectation {
+  readonly text: string;
+  readonly matchers: readonly Matcher[];
+  readonly receiver: string | undefined;
+  readonly verb: 'fires' | 'pages';
+  readonly claim:
+    | { readonly kind: 'within'; readonly ms: number }
+    | { readonly kind: 'at-most'; readonly times: number }
+    | { readonly kind: 'quiet-when-healthy' };
+}
+
+export interface ExpectationResult {
+  readonly expectation: string;
+  readonly verdict: Verdict;
+  readonly reason: string;
+}
+
+const clause =
+  /^(?:(?<subject>.*?) )??(?:(?<never>never)(?: (?<neverVerb>fires|pages))?(?<healthy> when healthy)?|(?<verb>fires|pages) (?:within (?<within>\S+)|at most (?:(?<times>\d+) times?|once)))(?: in this incident)?$/;
+
+/** Clauses are joined by "and". A clause without a subject or a verb has that of the one before. */
+export function parseExpectations(
+  text: string,
+  alerts: readonly AlertRule[],
+  { receivers }: AlertmanagerConfig,
+): readonly Expectation[] {
+  let before = { subject: '', verb: 'pages' };
+  return text
+    .trim()
+    .split(/,? and (?=[^"]*(?:"[^"]*"[^"]*)*$)/)
+    .map((part) => {
+      const found = clause.exec(part.trim())?.groups;
+      if (found === undefined)
+        throw new UserMistake(
+          `--expect "${part}" is not understood; write "[ALERT] pages within 5m", "... fires at most 2 times", "... never pages" or "... never pages when healthy"`,
+        );
+      const { subject = before.subject, neverVerb, within, times = '1', never, healthy } = found;
+      const verb = (found.verb ?? neverVerb ?? before.verb) as Expectation['verb'];
+      before = { subject, verb };
+      const names = alerts.map(({ name }) => name);
+      const isReceiver = verb === 'pages' && !names.includes(subject) && receivers.has(subject);
+      if (subject !== '' && !subject.startsWith('{') && !names.includes(subject) && !isReceiver)
+        throw new UserMistake(
+          `--expect "${part}": there is no alert${verb === 'pages' ? ' or receiver' : ''} "${subject}"${suggestion(subject, [...names, ...receivers.keys()])}`,
+        );
+      const named = names.includes(subject) ? [matcherOf('alertname', '=', subject)] : [];
+      const matchers = subject.startsWith('{') ? parseMatchers(subject) : named;
+      if (!alerts.some((rule) => canMatch(matchers, rule)))
+        throw new UserMistake(`--expect "${part}": no alert rule has such labels`);
+      const count = never === undefined ? Number(times) : 0;
+      const claim: Expectation['claim'] =
+        within !== undefined
+          ? { kind: 'within', ms: legalDurationMs(within, `the time in --expect "${part}"`) }
+          : healthy === undefined
+            ? { kind: 'at-most', times: count }
+            : { kind: 'quiet-when-healthy' };
+      const words = {
+        within: `${verb} within ${within}`,
+        'at-most':
+          count === 0
+            ? `never ${verb}`
+            : `${verb} at most ${count === 1 ? 'once' : `${count} times`}`,
+        'quiet-when-healthy': `never ${verb} when healthy`,
+      };
+      const receiver = isReceiver ? subject : undefined;
+      return { text: `${subject} ${words[claim.kind]}`.trim(), matchers, receiver, verb, claim };
+    });
+}
+
+/** A label that the rule does not set to a fixed value can come from the series. */
+function canMatch(matchers: readonly Matcher[], { name, labels }: AlertRule): boolean {
+  return matchers.every(({ label, matches }) => {
+    const value = label === 'alertname' ? name : labels[label];
+    return value === undefined || value.includes('{{') || matches(value);
+  });
+}
+
+/** It holds only if it does in every run. */
+export function checkExpectation(
+  expectation: Expectation,
+  { alerts, results, horizonMs }: AlertFigures,
+): ExpectationResult {
+  const { text, matchers, verb, claim } = expectation;
+  const result = (verdict: Verdict, reason: string): ExpectationResult => ({
+    expectation: text,
+    verdict,
+    reason,
+  });
+  const concerned = alerts.filter(({ rule }) => rule !== undefined && canMatch(matchers, rule));
+  const skipped = concerned.filter(({ status }) => status === 'not-simulated');
+  if (skipped.length === concerned.length) return result('unknown', 'no such alert is simulated');
+  const scope =
+    skipped.length === 0
+      ? ''
+      : `; ${skipped.length} of the ${concerned.length} alerts cannot be simulated`;
+  const runs = results.map((run) => eventsOf(expectation, run));
+  const inRuns = (count: number): string => `in ${count} of ${runs.length} runs`;
+  const muting = [...new Set(runs.flatMap(({ timeIntervals }) => timeIntervals))];
+  const noun = verb === 'pages' ? 'page' : 'firing';
+  if (claim.kind === 'within') {
+    const latestMs = Math.max(...runs.map(({ delaysMs }) => Math.min(...delaysMs)));
+    const silent = runs.filter(({ delaysMs }) => delaysMs.length === 0).length;
+    const observedMs = Math.min(...results.map(({ startMs }) => horizonMs - startMs));
+    if (silent > 0 && claim.ms > observedMs)
+      return result(
+        'unknown',
+        `no ${noun} ${inRuns(silent)}, but a run ends ${time(observedMs)} after the start`,
+      );
+    if (silent > 0) return result('violated', `no ${noun} ${inRuns(silent)}${scope}`);
+    // Times are shown to the second, and the evaluations of the first run lag by a millisecond.
+    if (Math.round(latestMs / 10) * 10 > claim.ms)
+      return result(
+        'violated',
+        `the first ${noun} comes up to ${time(latestMs)} after the start${scope}`,
+      );
+    if (muting.length > 0)
+      return result(
+        'unknown',
+        `it depends on the time intervals ${muting.join(', ')}, which are not applied`,
+      );
+    return result('holds', `the first ${noun} comes at most ${time(latestMs)} after the start`);
+  }
+  const most = Math.max(
+    ...runs.map((run) => (claim.kind === 'at-most' ? run.delaysMs.length : run.whenHealthy)),
+  );
+  const count = `${most} ${noun}${most === 1 ? '' : 's'}`;
+  if (most > (claim.kind === 'at-most' ? claim.times : 0))
+    return result(
+      'violated',
+      `up to ${count} in a run${claim.kind === 'at-most' ? '' : ' without the incident'}`,
+    );
+  const failed = concerned.find(({ reasons }) => reasons.some(({ kind }) => kind === 'error'));
+  if (failed !== undefined) return result('unknown', `${failed.name} could not be evaluated`);
+  const healthy = `none in ${describeDuration(runs.length * horizonMs)} without the incident`;
+  return result(
+    'holds',
+    `${claim.kind === 'at-most' ? `at most ${count} in a run` : healthy}${scope}`,
+  );
+}
+
+function eventsOf({ matchers, receiver, verb, claim }: Expectation, run: RunResult) {
+  const isMeant = ({ alert }: AlertPeriod): boolean => matchesAll(matchers, alert.labels);
+  const caused: readonly AlertPeriod[] = run.caused.filter(isMeant);
+  const pages = (all: readonly Notification[], counts: (period: AlertPeriod) => boolean) =>
+    all.filter((one) => (receiver ?? one.receiver) === one.receiver && one.firing.some(counts));
+  // A page for an alert that fires anyway does not detect the incident, but it does count against a limit.
+  const paged = pages(
+    run.notifications,
+    claim.kind === 'within' ? (one) => caused.includes(one) : isMeant,
+  );
+  const fired = claim.kind === 'within' ? run.caused : run.firings;
+  const timesMs =
+    verb === 'pages'
+      ? paged.map(({ atMs }) => atMs)
+      : fired.filter(isMeant).map(({ firingMs }) => firingMs);
+  return {
+    delaysMs: timesMs.map((atMs) => atMs - run.startMs),
+    whenHealthy: (verb === 'pages'
+      ? pages(run.healthyNotifications, isMeant)
+      : run.falseAlarms.filter(isMeant)
+    ).length,
+    timeIntervals: verb === 'pages' && paged[0] !== undefined ? paged[0].timeIntervals : [],
+  };
+}

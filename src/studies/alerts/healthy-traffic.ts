@@ -1,0 +1,78 @@
+/** Healthy traffic of any length, drawn from a simulated sample instead of simulated request by request. */
+import {
+  counterKey,
+  merged,
+  type TrafficEvent,
+  weighted,
+} from '../../monitoring/scrape/traffic.ts';
+
+export type Response = Extract<TrafficEvent, { type: 'end' }>;
+type Count = Extract<TrafficEvent, { type: 'count' }>;
+
+export interface TrafficSample {
+  readonly responses: readonly Response[];
+  /** Messages and marks, each with its mean number for one request as `count`. */
+  readonly counters: readonly Count[];
+}
+
+export const responsesIn = (events: readonly TrafficEvent[]): readonly Response[] =>
+  events.filter((event) => event.type === 'end');
+
+export function sampleOf(events: readonly TrafficEvent[]): TrafficSample {
+  const responses = responsesIn(events);
+  const counters = new Map<string, Count>();
+  for (const event of events) {
+    if (event.type !== 'count') continue;
+    const key = `${event.node} ${counterKey(event)}`;
+    counters.set(key, { ...event, count: (counters.get(key)?.count ?? 0) + 1 / responses.length });
+  }
+  return { responses, counters: [...counters.values()] };
+}
+
+export interface Stream {
+  readonly perSecond: number;
+  /** Above this rate, each drawn request stands for several. */
+  readonly maxDrawnPerSecond: number;
+  readonly lengthMs: number;
+  /** A uniform random number from 0 to 1. */
+  readonly draw: () => number;
+  /** Replaces the codes of the sample. */
+  readonly code?: string;
+}
+
+/**
+ * A Poisson process conditioned on its expected number of requests. The history repeats this traffic, so an accidental
+ * surplus of errors would last for weeks.
+ */
+export function drawTraffic(
+  { responses, counters }: TrafficSample,
+  { perSecond, maxDrawnPerSecond, lengthMs, draw, code }: Stream,
+): readonly TrafficEvent[] {
+  const expected = (perSecond * lengthMs) / 1000;
+  const drawn = Math.round(Math.min(expected, (maxDrawnPerSecond * lengthMs) / 1000));
+  if (drawn === 0 || responses.length === 0) return [];
+  const events: TrafficEvent[] = [];
+  const bySecond = new Map<number, number>();
+  for (let index = 0; index < drawn; index++) {
+    const like = responses[Math.floor(draw() * responses.length)] as Response;
+    const beganUs = Math.floor(draw() * lengthMs * 1000);
+    const [request, { node }] = [{ beganUs }, like];
+    const atUs = beganUs + like.atUs - like.request.beganUs;
+    events.push({ type: 'begin', node, atUs: beganUs, count: 1, request });
+    events.push({ type: 'end', node, atUs, count: 1, request, code: code ?? like.code });
+    const second = Math.floor(beganUs / 1e6);
+    bySecond.set(second, (bySecond.get(second) ?? 0) + 1);
+  }
+  for (const [second, requests] of bySecond)
+    for (const { node, metric, labels, count } of counters)
+      events.push({
+        type: 'count',
+        node,
+        atUs: second * 1e6 + 500_000,
+        count: count * requests,
+        metric,
+        labels,
+      });
+  const factor = Math.round(expected) / drawn;
+  return weighted(merged(events), () => factor);
+}

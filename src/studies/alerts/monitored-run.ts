@@ -1,0 +1,167 @@
+/** One seeded run under a simulated Prometheus: its history, its scrapes, and the alerts with and without the incident. */
+import seedrandom from 'seedrandom';
+import { missingInputs } from '../../monitoring/explain/selectors.ts';
+import { HealthyHistory } from '../../monitoring/history/healthy-history.ts';
+import type { MappedMetric } from '../../monitoring/mapping/map-metrics.ts';
+import { mappedExporter } from '../../monitoring/mapping/mapped-exporter.ts';
+import type { Rule, RuleGroup } from '../../monitoring/rules/rule-file.ts';
+import { eventsFrom } from '../../monitoring/scrape/traffic.ts';
+import { labelsKey, type SeriesStore } from '../../monitoring/series.ts';
+import { type AlertPeriod, type RuleError, watchSeries } from '../../monitoring/watch.ts';
+import type { Incident, IncidentRun } from './incident.ts';
+
+export interface Monitor {
+  readonly scrapeMs: number;
+  /** For groups without an interval of their own. Default: `scrapeMs`. */
+  readonly evaluationMs?: number | undefined;
+  /** The major version of Prometheus. Default 2. */
+  readonly version?: 2 | 3 | undefined;
+  /**
+   * Scrapes and evaluations are out of phase, by another amount in each run. By default the first run evaluates just
+   * after each scrape and the second just before, so that few runs span the range; the others are random.
+   */
+  readonly phases?: 'extremes-first' | 'random';
+}
+
+export type FiringPeriod = AlertPeriod & { readonly firingMs: number };
+
+export interface Alerts {
+  /** The history, the scrapes and what the rules recorded, in the run with the incident. */
+  readonly series: SeriesStore;
+  readonly healthySeries: SeriesStore;
+  readonly periods: readonly AlertPeriod[];
+  readonly healthyPeriods: readonly AlertPeriod[];
+  /** The periods that fired because of the incident. */
+  readonly caused: readonly FiringPeriod[];
+  readonly errors: readonly RuleError[];
+  /** Rules that fire on a healthy system because they miss an input, as `absent` does. They have no periods. */
+  readonly unfounded: ReadonlySet<Rule>;
+}
+
+export const firing = (periods: readonly AlertPeriod[]): readonly FiringPeriod[] =>
+  periods.filter((period): period is FiringPeriod => period.firingMs !== undefined);
+
+export class MonitoredRun {
+  readonly traffic: IncidentRun;
+  readonly horizonMs: number;
+  readonly historyMs: number;
+  readonly watch: {
+    readonly version: 2 | 3;
+    readonly evaluateEveryMs: number;
+    readonly evaluationOffsetMs: number;
+    readonly stepMs: number;
+  };
+  /** Without what the rules record during the run. */
+  readonly scraped: SeriesStore;
+  readonly healthyScraped: SeriesStore;
+
+  /** `number` counts from 1. `rules` decide how much history there is. */
+  constructor(
+    { nodes, horizonMs, steady }: Incident,
+    traffic: IncidentRun,
+    { seed, number }: { readonly seed: string; readonly number: number },
+    monitor: Monitor,
+    rules: readonly RuleGroup[],
+    mapping: readonly MappedMetric[],
+  ) {
+    const { scrapeMs, evaluationMs = scrapeMs, version = 2 } = monitor;
+    const longestMs = Math.max(...rules.map(({ intervalMs = evaluationMs }) => intervalMs));
+    const { offsetMs, lagMs } = phaseOf(monitor, traffic.startMs, longestMs, seed, number);
+    const firstScrapeMs = offsetMs + Math.ceil((traffic.startMs - offsetMs) / scrapeMs) * scrapeMs;
+    this.traffic = traffic;
+    this.horizonMs = horizonMs;
+    this.watch = {
+      version,
+      evaluateEveryMs: evaluationMs,
+      evaluationOffsetMs: firstScrapeMs + lagMs,
+      stepMs: evaluationMs,
+    };
+    const scraping = {
+      nodes,
+      horizonMs,
+      everyMs: scrapeMs,
+      offsetMs,
+      exporter: mappedExporter(mapping),
+    };
+    const { fromMs, untilMs } = steady ?? { fromMs: 0, untilMs: horizonMs };
+    const events = steady === undefined ? [] : eventsFrom(traffic.healthy, fromMs);
+    const history = new HealthyHistory(
+      { events, lengthMs: untilMs - fromMs },
+      scraping,
+      rules,
+      this.watch,
+    );
+    this.historyMs = history.lengthMs;
+    this.scraped = history.followedBy(traffic.events);
+    this.healthyScraped = history.followedBy(traffic.healthy);
+  }
+
+  /** Evaluates the rules on copies of the scrapes, so that other rules can be evaluated on the same ones. */
+  alerts(groups: readonly RuleGroup[]): Alerts {
+    const { watch, horizonMs } = this;
+    const [series, healthySeries] = [this.scraped.copy(), this.healthyScraped.copy()];
+    const during = watchSeries(series, groups, watch.evaluateEveryMs, horizonMs, watch);
+    const healthy = watchSeries(healthySeries, groups, watch.evaluateEveryMs, horizonMs, watch);
+    const rules = groups.flatMap((group) => group.rules);
+    const keyOf = ({ alert }: AlertPeriod): string =>
+      `${rules.indexOf(alert.rule)} ${labelsKey(alert.labels)}`;
+    // A condition that holds throughout the healthy run has also held throughout the history: `for` is long over.
+    const settledMs =
+      2 * Math.max(...groups.map(({ intervalMs = watch.evaluateEveryMs }) => intervalMs));
+    const isEarly = ({ pendingMs }: AlertPeriod): boolean =>
+      pendingMs < Math.min(settledMs, horizonMs / 2);
+    const permanent = new Set(
+      healthy.alerts.filter((one) => isEarly(one) && one.endMs === undefined).map(keyOf),
+    );
+    const settled = (one: AlertPeriod): AlertPeriod =>
+      isEarly(one) && permanent.has(keyOf(one)) ? { ...one, firingMs: one.pendingMs } : one;
+    const falseAlarms = firing(healthy.alerts.map(settled));
+    const unfounded = new Set<Rule>(
+      [...new Set(falseAlarms.map(({ alert }) => alert.rule))].filter(
+        ({ expression }) => missingInputs(expression, rules, series).length > 0,
+      ),
+    );
+    const founded = (periods: readonly AlertPeriod[]) =>
+      periods.map(settled).filter(({ alert }) => !unfounded.has(alert.rule));
+    const periods = founded(during.alerts);
+    const { startMs } = this.traffic;
+    const firesAnyway = (period: FiringPeriod): boolean =>
+      falseAlarms.some(
+        (one) =>
+          one.pendingMs <= period.pendingMs &&
+          (one.endMs ?? horizonMs) >= period.firingMs &&
+          keyOf(one) === keyOf(period),
+      );
+    return {
+      series,
+      healthySeries,
+      periods,
+      healthyPeriods: founded(healthy.alerts),
+      caused: firing(periods).filter((one) => one.firingMs >= startMs && !firesAnyway(one)),
+      errors: [
+        ...during.mistakes,
+        ...healthy.mistakes.filter(({ rule }) => !during.mistakes.some((one) => one.rule === rule)),
+      ],
+      unfounded,
+    };
+  }
+}
+
+/** `offsetMs` is the time of the first scrape; `lagMs` is from the incident's first scrape to an evaluation. */
+function phaseOf(
+  { scrapeMs, phases }: Monitor,
+  startMs: number,
+  intervalMs: number,
+  seed: string,
+  number: number,
+) {
+  if (phases !== 'random' && number === 1) return { offsetMs: 0, lagMs: 1 };
+  if (phases !== 'random' && number === 2)
+    return { offsetMs: (Math.ceil(startMs) - 1 + scrapeMs) % scrapeMs, lagMs: -1 };
+  const draw = seedrandom.alea(`${seed}/phases`);
+  // An odd lag: no evaluation coincides with a scrape, so no sample lies exactly on the edge of a window.
+  return {
+    offsetMs: Math.floor(draw() * scrapeMs),
+    lagMs: 2 * Math.floor((draw() * intervalMs) / 2) + 1,
+  };
+}

@@ -1,0 +1,174 @@
+/** What each alert rule and each anomaly detector did in one run. */
+import { detectors } from '../../monitoring/detectors/detectors.ts';
+import { anomaliesIn, valuesOf } from '../../monitoring/detectors/watch-detectors.ts';
+import { errorsOf, explainSilence } from '../../monitoring/explain/explain-silence.ts';
+import type { Reason } from '../../monitoring/explain/reasons.ts';
+import { missingInputs } from '../../monitoring/explain/selectors.ts';
+import type { MappedMetric } from '../../monitoring/mapping/map-metrics.ts';
+import { parseExpression } from '../../monitoring/promql/parse.ts';
+import type { AlertRule, RuleGroup } from '../../monitoring/rules/rule-file.ts';
+import { labelsKey, type SeriesStore } from '../../monitoring/series.ts';
+import { type AlertPeriod, evaluationTimes } from '../../monitoring/watch.ts';
+import { type Alerts, firing, type MonitoredRun } from './monitored-run.ts';
+
+/** `fromMs` is when the condition began to hold; `firingMs` is undefined for an alert that never fired. */
+export interface SeenPeriod {
+  readonly fromMs: number;
+  readonly firingMs: number | undefined;
+  readonly endMs: number | undefined;
+}
+
+export interface Observation {
+  readonly name: string;
+  /** Undefined for a detector. */
+  readonly rule: AlertRule | undefined;
+  readonly periods: readonly SeenPeriod[];
+  /** The periods that fired because of the incident. */
+  readonly caused: readonly (SeenPeriod & { readonly firingMs: number })[];
+  /** How often an alert with the same labels fired again after it had resolved. */
+  readonly flaps: number;
+  readonly falseAlarms: number;
+  /** Why it did not fire; if it did, its errors and missing inputs. Computed on demand, since it evaluates again. */
+  readonly explain: () => readonly Reason[];
+}
+
+const healthyReason: Reason = {
+  kind: 'healthy',
+  text: 'it fires on the healthy system too, so it says nothing about the incident',
+};
+
+export function observeRules(
+  run: MonitoredRun,
+  groups: readonly RuleGroup[],
+  alerts: Alerts,
+  mapping: readonly MappedMetric[],
+): readonly Observation[] {
+  const { watch, horizonMs, traffic } = run;
+  const rules = groups.flatMap((group) => group.rules);
+  const { series: store, errors } = alerts;
+  const observe = (rule: AlertRule, { intervalMs, queryOffsetMs = 0 }: RuleGroup): Observation => {
+    const own = <T extends AlertPeriod>(periods: readonly T[]) =>
+      periods.filter(({ alert }) => alert.rule === rule);
+    const [periods, caused] = [own(alerts.periods), own(alerts.caused)];
+    const falseAlarms = Math.max(
+      firing(own(alerts.healthyPeriods)).length,
+      firing(periods).filter(({ firingMs }) => firingMs < traffic.startMs).length,
+    );
+    const explain = (): readonly Reason[] => {
+      if (caused.length > 0 || alerts.unfounded.has(rule))
+        return [
+          ...errorsOf(rule, { rules, errors }),
+          ...missingInputs(rule.expression, rules, store),
+        ];
+      const late = periods.filter(({ endMs = horizonMs }) => endMs >= traffic.startMs);
+      if (firing(late).length > 0) return [healthyReason];
+      const timesMs = evaluationTimes(intervalMs ?? watch.evaluateEveryMs, horizonMs, watch)
+        .filter((atMs) => atMs >= traffic.startMs)
+        .map((atMs) => atMs - queryOffsetMs);
+      return explainSilence(rule, {
+        store,
+        rules,
+        mapping,
+        options: watch,
+        errors,
+        periods: late,
+        timesMs,
+        horizonMs,
+      });
+    };
+    return {
+      name: rule.name,
+      rule,
+      periods: periods.map(({ pendingMs, firingMs, endMs }) => ({
+        fromMs: pendingMs,
+        firingMs,
+        endMs,
+      })),
+      caused: caused.map(({ pendingMs, firingMs, endMs }) => ({
+        fromMs: pendingMs,
+        firingMs,
+        endMs,
+      })),
+      flaps: caused.length - new Set(caused.map(({ alert }) => labelsKey(alert.labels))).size,
+      falseAlarms,
+      explain,
+    };
+  };
+  return groups.flatMap((group) =>
+    group.rules.flatMap((rule) => (rule.kind === 'alert' ? [observe(rule, group)] : [])),
+  );
+}
+
+/** Detectors learn from their first 20 values. They get this many from the history. */
+const baselineValues = 20;
+
+/** A rule that is never evaluated: it makes the mapping and the history provide what the detectors read. */
+export function detectorInputs(text: string, everyMs: number): RuleGroup {
+  const rule: AlertRule = {
+    kind: 'alert',
+    name: 'detectors',
+    text,
+    expression: parseExpression(text),
+    forMs: 0,
+    keepFiringForMs: 0,
+    labels: {},
+    annotations: {},
+  };
+  return {
+    name: 'detectors',
+    intervalMs: undefined,
+    queryOffsetMs: (baselineValues + 1) * everyMs,
+    rules: [rule],
+  };
+}
+
+export function observeDetectors(
+  run: MonitoredRun,
+  expression: string,
+  groups: readonly RuleGroup[],
+  { series, healthySeries }: Alerts,
+): readonly Observation[] {
+  const { watch, horizonMs, traffic } = run;
+  const live = evaluationTimes(watch.evaluateEveryMs, horizonMs, watch);
+  const past = Array.from(
+    { length: baselineValues },
+    (_, index) => (live[0] ?? 0) - (baselineValues - index) * watch.evaluateEveryMs,
+  );
+  const valuesIn = (store: SeriesStore) => valuesOf(store, expression, [...past, ...live], watch);
+  const values = valuesIn(series);
+  const before = values.filter(([atMs]) => atMs < traffic.startMs).length;
+  // Without a baseline a detector would learn the incident as normal, and report the recovery.
+  const hasBaseline = before >= baselineValues;
+  const found = hasBaseline ? anomaliesIn(values) : [];
+  const healthy = hasBaseline ? anomaliesIn(valuesIn(healthySeries)) : [];
+  const explain = (): readonly Reason[] => {
+    if (hasBaseline)
+      return [{ kind: 'normal', text: 'no value of the incident was unusual enough' }];
+    const missing = missingInputs(
+      parseExpression(expression),
+      groups.flatMap(({ rules }) => rules),
+      series,
+    );
+    const count =
+      before === 0 ? 'no value' : `only ${before} of the ${baselineValues} values needed`;
+    const text = `the expression had ${count} before the incident, so there is no baseline to learn; if no value means 0, append \`or vector(0)\``;
+    return missing.length > 0 ? missing : [{ kind: 'no-baseline', text }];
+  };
+  return Object.keys(detectors).map((name) => {
+    const periods = found
+      .filter(({ detector }) => detector === name)
+      .map(({ fromMs, endMs }) => ({ fromMs, firingMs: fromMs, endMs }));
+    const caused = periods.filter(({ fromMs }) => fromMs >= traffic.startMs);
+    const falseAlarms = healthy.filter(({ detector }) => detector === name).length;
+    const isAlarmed = periods.some(({ endMs = horizonMs }) => endMs > traffic.startMs);
+    return {
+      name,
+      rule: undefined,
+      periods,
+      caused,
+      flaps: Math.max(0, caused.length - 1),
+      falseAlarms,
+      explain: () => (caused.length > 0 ? [] : isAlarmed ? [healthyReason] : explain()),
+    };
+  });
+}

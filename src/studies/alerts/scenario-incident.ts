@@ -1,0 +1,98 @@
+/** A scenario of any system as an incident: its faults and its extra load, against the same scenario without them. */
+import { UserMistake } from '../../model/data/errors.ts';
+import type { Fault } from '../../model/situation/faults.ts';
+import type { Loop } from '../../model/situation/loops.ts';
+import type { Scenario } from '../../model/situation/scenario.ts';
+import type { TrafficEvent } from '../../monitoring/scrape/traffic.ts';
+import { horizonOf, type Incident, nodesOf, type Setup, simulate } from './incident.ts';
+import { endOf } from './long-incident.ts';
+
+const never = Number.POSITIVE_INFINITY;
+
+export function scenarioIncident(name: string, setup: Setup): Incident {
+  const { scenario } = setup;
+  const { faults = [], workload = [] } = scenario;
+  const extra = extraLoad(scenario);
+  const causes = faults.filter(({ fault }) => fault !== 'heal' && fault !== 'restart');
+  if (causes.length === 0 && extra.length === 0)
+    throw new UserMistake(`the scenario ${name} has no faults, so that no alert should fire`);
+  const usual = workload.filter((loop) => !extra.includes(loop));
+  const calm: Scenario = { ...scenario, faults: [], ...(extra.length > 0 && { workload: usual }) };
+  const horizonMs = horizonOf(scenario);
+  return {
+    setup,
+    nodes: nodesOf(setup),
+    horizonMs,
+    isOwnSystem: true,
+    steady:
+      usual.length === 0
+        ? undefined
+        : {
+            fromMs: Math.min(...usual.map(({ fromMs = 0 }) => fromMs)),
+            untilMs: Math.min(horizonMs, Math.max(...usual.map(({ untilMs = never }) => untilMs))),
+          },
+    run: (seed) => {
+      const { events, unreached } = simulate(setup, seed);
+      const missed = new Set(unreached.map((fault) => JSON.stringify(fault)));
+      const spans = [
+        ...spansOf(
+          causes.filter((fault) => !missed.has(JSON.stringify(fault))),
+          faults,
+          events,
+        ),
+        ...extra.map(({ fromMs = 0, untilMs = never }) => ({ fromMs, untilMs })),
+      ].filter(({ fromMs }) => fromMs <= horizonMs);
+      if (spans.length === 0)
+        throw new UserMistake(
+          `no fault of the scenario ${name} happens within its ${horizonMs} ms with the seed ${seed}; move the fault, or raise horizonMs`,
+        );
+      return {
+        events,
+        healthy: simulate({ ...setup, scenario: calm }, seed).events,
+        startMs: Math.min(...spans.map(({ fromMs }) => fromMs)),
+        endMs: Math.max(...spans.map(({ untilMs }) => untilMs)),
+      };
+    },
+  };
+}
+
+/**
+ * Load that comes on top of earlier load. Beside faults it must also end before that load does: clients that merely
+ * start one after the other are no incident.
+ */
+function extraLoad({ faults = [], workload = [], horizonMs = never }: Scenario): readonly Loop[] {
+  const firstMs = Math.min(...workload.map(({ fromMs = 0 }) => fromMs));
+  const endOfLoop = ({ untilMs = never }: Loop): number => Math.min(untilMs, horizonMs);
+  const lastMs = Math.max(...workload.map(endOfLoop));
+  return workload.filter(
+    (loop) => (loop.fromMs ?? 0) > firstMs && (faults.length === 0 || endOfLoop(loop) < lastMs),
+  );
+}
+
+/** When each fault began and ended in this run. A crash at a point has its time only in the events. */
+function spansOf(causes: readonly Fault[], all: readonly Fault[], events: readonly TrafficEvent[]) {
+  const isPlanned = ({ node, atUs }: TrafficEvent): boolean =>
+    causes.some((one) => one.fault === 'crash' && one.node === node && one.atMs === atUs / 1000);
+  const crashes = events.filter((event) => event.type === 'crash' && !isPlanned(event));
+  return causes.map((fault) => {
+    const node = 'node' in fault ? fault.node : undefined;
+    const index = 'point' in fault ? crashes.findIndex((event) => event.node === node) : -1;
+    const [crash] = index < 0 ? [] : crashes.splice(index, 1);
+    const fromMs = crash === undefined ? (fault.atMs ?? 0) : crash.atUs / 1000;
+    const healed = all.flatMap((one) => {
+      const isHeal =
+        one.fault === 'heal' && (one.nodes === undefined || one.nodes.includes(node ?? ''));
+      return isHeal && (one.atMs ?? 0) >= fromMs ? [one.atMs ?? 0] : [];
+    });
+    const restart = events.find(
+      (one) =>
+        fault.fault === 'crash' &&
+        one.type === 'up' &&
+        one.isUp &&
+        one.node === node &&
+        one.atUs > fromMs * 1000,
+    );
+    const plannedMs = endOf({ ...fault, atMs: fromMs });
+    return { fromMs, untilMs: Math.min(plannedMs, ...healed, (restart?.atUs ?? never) / 1000) };
+  });
+}

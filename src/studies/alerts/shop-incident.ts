@@ -1,0 +1,179 @@
+/**
+ * The built-in incidents at the scale of minutes. The incident and the recovery are simulated request by request; the
+ * healthy time around them is drawn from a simulated sample.
+ */
+import seedrandom from 'seedrandom';
+import { UserMistake } from '../../model/data/errors.ts';
+import type { Loop } from '../../model/situation/loops.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import { isSuccess, merged, type TrafficEvent, weighted } from '../../monitoring/scrape/traffic.ts';
+import { incidentSystem } from '../../patterns/incidents/system.ts';
+import type { Seed } from '../../simulator/random.ts';
+import {
+  drawTraffic,
+  type Response,
+  responsesIn,
+  sampleOf,
+  type TrafficSample,
+} from './healthy-traffic.ts';
+import { type Incident, nodesOf, type Setup, simulate } from './incident.ts';
+import { longIncident, scenarioNames } from './long-incident.ts';
+
+/** The shop itself is down. Nothing is left to simulate then, so it has no scenario. */
+export const serviceDown = 'service-down';
+export const incidentNames = [...scenarioNames, serviceDown];
+
+export interface ShopOptions {
+  readonly seed: Seed;
+  readonly minutes: number;
+  /** The minutes after the incident. Default 10. */
+  readonly minutesAfter?: number;
+  /** Requests a second. Default 5. */
+  readonly load?: number | undefined;
+  /** The share of requests that fail without an incident. Default 0. */
+  readonly baselineErrors?: number | undefined;
+  /** The mean time that payments works on a call. Default 20. */
+  readonly latencyMs?: number | undefined;
+  /** The share of requests that meet the incident. Default 1. */
+  readonly severity?: number | undefined;
+  readonly parameters?: Readonly<Record<string, unknown>> | undefined;
+}
+
+const minuteMs = 60_000;
+const startMs = 10 * minuteMs;
+/** Above this load, each simulated request stands for several, as if the shop had more copies. */
+export const simulatedPerSecond = 5;
+const maxRequestsPerRun = 300_000;
+const [warmUpMs, recoveryMs] = [10_000, minuteMs];
+
+/** Properties are not reported here, and checking them would double the time of a run. */
+const { observe: _, settled: __, blocked: ___, ...unobserved } = incidentSystem;
+const shop = { ...unobserved, properties: [] } as unknown as AnySystem;
+
+export function shopIncident(name: string, options: ShopOptions): Incident {
+  const {
+    minutes,
+    minutesAfter = 10,
+    load = simulatedPerSecond,
+    baselineErrors = 0,
+    severity = 1,
+  } = options;
+  const endMs = startMs + minutes * minuteMs;
+  const horizonMs = endMs + minutesAfter * minuteMs;
+  const setup = shopSetup(name === serviceDown ? 'quiet' : name, options, horizonMs);
+  const [steady, ...extra] = setup.scenario.workload as [Loop, ...Loop[]];
+  const perMinute = [steady, ...extra].reduce((sum, loop) => sum + 60 * rateOf(loop), 0);
+  const maxMinutes = Math.min(1440, Math.floor(maxRequestsPerRun / perMinute));
+  if (minutes > maxMinutes)
+    throw new UserMistake(
+      `--minutes is ${minutes}; for the incident ${name} it must be at most ${maxMinutes}`,
+    );
+  const copies = Math.max(1, load / simulatedPerSecond);
+  let sample: TrafficSample | undefined;
+  return {
+    setup: name === serviceDown ? undefined : setup,
+    nodes: nodesOf(setup),
+    horizonMs,
+    isOwnSystem: false,
+    steady: { fromMs: 0, untilMs: horizonMs },
+    run: (seed) => {
+      sample ??= healthySample(setup, steady, `${options.seed}/healthy`);
+      const draw = seedrandom.alea(`${seed}/healthy`);
+      const stream = { maxDrawnPerSecond: rateOf(steady), lengthMs: horizonMs, draw };
+      const perSecond = rateOf(steady) * copies;
+      const usual = drawTraffic(sample, { ...stream, perSecond: perSecond * (1 - baselineErrors) });
+      const errors = drawTraffic(sample, {
+        ...stream,
+        perSecond: perSecond * baselineErrors,
+        code: 'error',
+      });
+      const healthy = merged(usual, errors);
+      if (name === serviceDown)
+        return { events: withShopDown(healthy, endMs), healthy, startMs, endMs };
+      const { events, untilMs } = simulateIncident(setup, seed, endMs, sample);
+      // The share `severity` of the usual requests is replaced by the simulated ones. Baseline errors go on.
+      const simulated = weighted(events, () => copies * severity * (1 - baselineErrors));
+      const rest = weighted(usual, (atMs) =>
+        atMs >= startMs - warmUpMs && atMs < untilMs ? 1 - severity : 1,
+      );
+      return { events: merged(rest, errors, simulated), healthy, startMs, endMs };
+    },
+  };
+}
+
+function shopSetup(name: string, options: ShopOptions, horizonMs: number): Setup {
+  const { minutes, load = simulatedPerSecond, latencyMs, parameters = {} } = options;
+  const perSecond = Math.min(load, simulatedPerSecond);
+  const long = longIncident(name, {
+    startMs,
+    lengthMs: minutes * minuteMs,
+    endMs: horizonMs,
+    perSecond,
+  });
+  // A slower service keeps its capacity, and the ratio of its timeout to its latency.
+  const slower = latencyMs !== undefined && {
+    serviceMs: latencyMs,
+    concurrency: Math.ceil(latencyMs / 20),
+    timeoutMs: 15 * latencyMs,
+  };
+  const own = { ...long.parameters, policy: 'timeout', errorPercent: 0, ...slower };
+  return { system: shop, scenario: { ...long, parameters: own }, parameters };
+}
+
+const rateOf = (loop: Loop): number =>
+  loop.loop === 'open' && 'perSecond' in loop.arrivals ? loop.arrivals.perSecond : 0;
+
+/** A shop that fails without an incident needs a larger sample, since its share of errors moves every threshold. */
+function healthySample(setup: Setup, steady: Loop, seed: string): TrafficSample {
+  const sampled = (requests: number): TrafficSample => {
+    const untilMs = Math.ceil((1000 * requests) / rateOf(steady));
+    const workload = [{ ...steady, untilMs }];
+    const scenario = { ...setup.scenario, faults: [], workload, horizonMs: untilMs + recoveryMs };
+    return sampleOf(simulate({ ...setup, scenario }, seed).events);
+  };
+  const sample = sampled(1500);
+  return failedShare(sample.responses) > 0.002 ? sampled(15_000) : sample;
+}
+
+/** Simulates the incident and a minute more. If the shop has not recovered by then, it is simulated to the end. */
+function simulateIncident(setup: Setup, seed: string, endMs: number, sample: TrafficSample) {
+  const { workload = [], horizonMs = 0 } = setup.scenario;
+  const until = (untilMs: number) => {
+    const loops = workload.map((loop, index) =>
+      index === 0 ? { ...loop, fromMs: startMs - warmUpMs, untilMs } : loop,
+    );
+    const scenario = { ...setup.scenario, workload: loops };
+    return { events: simulate({ ...setup, scenario }, seed).events, untilMs };
+  };
+  const short = until(Math.min(horizonMs, endMs + recoveryMs));
+  const isLate = (atUs: number): boolean => atUs >= (short.untilMs - recoveryMs / 2) * 1000;
+  const begun = short.events.filter(({ type, atUs }) => type === 'begin' && isLate(atUs));
+  const last = responsesIn(short.events).filter(({ request }) => isLate(request.beganUs));
+  const hasRecovered =
+    last.length >= Math.max(20, begun.length) &&
+    failedShare(last) <= 2 * failedShare(sample.responses) &&
+    meanUs(last) <= 1.5 * meanUs(sample.responses);
+  return hasRecovered || short.untilMs === horizonMs ? short : until(horizonMs);
+}
+
+const failedShare = (responses: readonly Response[]): number =>
+  responses.filter(({ code }) => !isSuccess(code)).length / responses.length;
+
+const meanUs = (responses: readonly Response[]): number =>
+  responses.reduce((sum, { atUs, request }) => sum + atUs - request.beganUs, 0) / responses.length;
+
+function withShopDown(healthy: readonly TrafficEvent[], endMs: number): readonly TrafficEvent[] {
+  const [node, fromUs, untilUs] = ['shop', startMs * 1000, endMs * 1000];
+  const left = healthy.flatMap((event): readonly TrafficEvent[] => {
+    const beganUs = 'request' in event ? event.request.beganUs : event.atUs;
+    if (event.atUs < fromUs || beganUs >= untilUs) return [event];
+    return event.type === 'begin'
+      ? [{ type: 'unreachable', node, atUs: event.atUs, count: event.count }]
+      : [];
+  });
+  return merged(left, [
+    { type: 'crash', node, atUs: fromUs },
+    { type: 'up', node, atUs: fromUs, isUp: false },
+    { type: 'up', node, atUs: untilUs, isUp: true },
+  ]);
+}
