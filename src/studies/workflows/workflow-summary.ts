@@ -20,7 +20,7 @@ export const kinds: readonly { readonly kind: FindingKind; readonly words: strin
   { kind: 'hidden', words: 'can succeed after an error without telling of it' },
   { kind: 'uncaught', words: 'can end with an error that nothing catches' },
   { kind: 'twice', words: 'can do a step twice' },
-  { kind: 'runs on', words: 'can run on from one way into another' },
+  { kind: 'runs on', words: 'can run a branch that was not chosen' },
   { kind: 'endless', words: 'can repeat without a limit' },
   { kind: 'unreachable', words: 'have a step that is never reached' },
 ];

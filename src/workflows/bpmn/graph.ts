@@ -43,6 +43,8 @@ export interface BpmnNode {
   readonly trigger: Trigger;
   /** The code of an error or escalation, or the name of a message, signal or link. */
   readonly code: string | undefined;
+  /** The id of its error or escalation, or else its label. It decides between handlers that have no code. */
+  readonly reference: string;
   /** Of a boundary event, or the start event of an event subprocess. */
   readonly interrupts: boolean;
   readonly isEventSubprocess: boolean;
@@ -79,6 +81,7 @@ export interface Flow {
   readonly id: string;
   readonly source: BpmnNode;
   readonly target: BpmnNode;
+  readonly label: string;
   /** The text of its condition, which may be empty. */
   readonly condition: string | undefined;
   readonly isDefault: boolean;
@@ -169,11 +172,12 @@ export const awaitedBy = (node: BpmnNode): readonly BpmnNode[] =>
 
 /**
  * The handlers that an error or escalation from a node passes, the nearest first. One from inside an event subprocess
- * skips the other event subprocesses of the same scope.
+ * skips the other event subprocesses of the same scope; during a compensation, that scope has already ended.
  */
 export function handlersAround(node: BpmnNode, trigger: Trigger): readonly (readonly BpmnNode[])[] {
   const chain = [node, ...ancestorsOf(node)];
   return chain.flatMap((scope, index) => {
+    if (index > 0 && chain[index - 1] === scope.compensation) return [];
     const all = scope.handlers.filter((one) => one.trigger === trigger);
     const skipsInner = index === 0 || chain[index - 1]?.isEventSubprocess === true;
     return [
@@ -186,8 +190,10 @@ export function handlersAround(node: BpmnNode, trigger: Trigger): readonly (read
 /** The handler of what an event throws. In each scope, one with the same code precedes one without a code. */
 export function catcherOf(event: BpmnNode): BpmnNode | undefined {
   for (const handlers of handlersAround(event, event.trigger)) {
+    const same = handlers.filter(({ code }) => code === event.code);
     const found =
-      handlers.find(({ code }) => code === event.code) ??
+      same.find(({ reference }) => reference === event.reference) ??
+      same[0] ??
       handlers.find(({ code }) => code === undefined);
     if (found !== undefined) return found;
   }

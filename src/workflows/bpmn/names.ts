@@ -63,7 +63,7 @@ function makeUnique(all: readonly BpmnNode[]): void {
 
 function placeWords(side: string, names: readonly string[]): readonly string[] {
   if (names.length === 0) return [];
-  const shown = names.length > 3 ? [...names.slice(0, 2), `${names.length - 2} others`] : names;
+  const shown = names.length > 2 ? names.slice(0, 1) : names;
   return [` ${side} ${shown.join(' and ')}`];
 }
 

@@ -1,7 +1,6 @@
 /** The places on which tokens lie, and what is known about each node before any token moves. */
 import { type Branching, branchingOf } from './conditions.ts';
 import {
-  ancestorsOf,
   type BpmnNode,
   type Channel,
   catcherOf,
@@ -166,18 +165,9 @@ function inFlowOrder(scope: BpmnNode): readonly BpmnNode[] {
   return [...finished.reverse().flatMap((one) => (isScope(one) ? inFlowOrder(one) : [one])), scope];
 }
 
-/** The interrupting timers that end a wait in this node, whatever else happens. */
-export function hasTimeout(node: BpmnNode): boolean {
-  const chain = [node, ...ancestorsOf(node)];
-  return chain.some((scope, index) =>
-    scope.handlers.some(
-      ({ trigger, interrupts, kind }) =>
-        trigger === 'timer' &&
-        interrupts &&
-        (kind === 'boundary' || chain[index - 1]?.isEventSubprocess !== true),
-    ),
-  );
-}
+/** Whether an interrupting timer ends a wait in this node, whatever else happens. */
+export const hasTimeout = (node: BpmnNode): boolean =>
+  handlersAround(node, 'timer').some((timers) => timers.some(({ interrupts }) => interrupts));
 
 export const containsTask = (scope: BpmnNode): boolean =>
   descendantsOf(scope).some(({ kind }) => kind === 'task');

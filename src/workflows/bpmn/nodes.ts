@@ -82,6 +82,7 @@ export function nodeOf(element: Element, parent: BpmnNode | undefined, xml: Bpmn
     location: locate(element),
     trigger,
     code: codeOf(definition ?? element) ?? (trigger === 'link' ? labelOf(element) : undefined),
+    reference: (definition?.errorRef ?? definition?.escalationRef)?.id ?? labelOf(element),
     interrupts:
       isCatchingOnce || (element.cancelActivity !== false && element.isInterrupting !== false),
     isEventSubprocess: element.triggeredByEvent === true,

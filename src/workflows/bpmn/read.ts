@@ -39,6 +39,9 @@ export async function readBpmn(text: string, file: string): Promise<BpmnProcess>
   const readScope = (element: Element, scope: BpmnNode, depth: number): void => {
     if (depth > maxDepth) xml.reject(element, `is nested more than ${maxDepth} levels deep`);
     const elements = element.flowElements ?? [];
+    const starts = elements.filter((one) => typeOf(one) === 'StartEvent');
+    if (depth > 0 && !scope.isEventSubprocess && starts.length > 1)
+      xml.reject(element, 'is a subprocess with several start events; BPMN allows one');
     for (const child of elements.filter(isFlowNode)) {
       const node = nodeOf(child, scope, xml);
       nodes.set(child, node);
@@ -98,7 +101,14 @@ function connectFlow(element: Element, nodes: Nodes, { reject }: BpmnXml): void 
       'follows an event-based gateway, so it must be a catch event or a receive task',
     );
   const condition = conditionExpression && (conditionExpression.body ?? '').trim();
-  connect({ id, source, target, condition, isDefault: sourceRef?.default === element });
+  connect({
+    id,
+    source,
+    target,
+    label: labelOf(element),
+    condition,
+    isDefault: sourceRef?.default === element,
+  });
 }
 
 /** A link is a sequence flow that is not drawn. */
@@ -117,7 +127,14 @@ function connectLinks(nodes: Nodes): void {
       candidates.find(([, one]) => one.code === source.code) ??
       [];
     if (target !== undefined)
-      connect({ id: `${source.id} link`, source, target, condition: undefined, isDefault: false });
+      connect({
+        id: `${source.id} link`,
+        source,
+        target,
+        label: '',
+        condition: undefined,
+        isDefault: false,
+      });
   }
 }
 

@@ -1,6 +1,6 @@
 /** Findings about elements that are not connected, or that no execution has reached. */
 import type { Finding } from '../rules/finding.ts';
-import { type BpmnNode, downstreamOf, isJoin, lacksIncoming } from './graph.ts';
+import { type BpmnNode, downstreamOf, type Flow, isJoin, lacksIncoming } from './graph.ts';
 import { startsOf } from './move.ts';
 import type { Net } from './net.ts';
 import { listed, report } from './reports.ts';
@@ -46,12 +46,28 @@ export function structureFindings(net: Net): readonly Finding[] {
         `${host?.name} has a compensation event without a handler, so nothing undoes it`,
         'associate the event with the activity that compensates it',
       );
+    if (kind === 'parallel' && looksLikeDecision(outgoing))
+      return [
+        report('ignored-condition', [node], {
+          what: `${name} is a parallel gateway, so it takes all its outgoing flows and ignores their conditions`,
+        }),
+      ];
     if (!net.branching(node).canMatchNothing) return [];
     const what = `${name} has no default flow: if none of its conditions holds, the process stops with an error`;
     return [
       report('missing-default', [node], { what, fix: 'mark one outgoing flow as the default' }),
     ];
   });
+}
+
+/** Whether a flow has a condition, or two are labelled as the answers to a question. */
+function looksLikeDecision(flows: readonly Flow[]): boolean {
+  const hasLabel = (pattern: RegExp): boolean => flows.some(({ label }) => pattern.test(label));
+  return (
+    (flows.length > 1 &&
+      flows.some(({ condition }) => condition && !/^\W*true\W*$/.test(condition))) ||
+    (hasLabel(/^(yes|true|ja|oui|sí|sim|是)$/i) && hasLabel(/^(no|false|nein|non|não|否)$/i))
+  );
 }
 
 /** The first element of each part that a complete search did not reach, unless another finding explains it. */
@@ -94,7 +110,9 @@ export function unreachedFindings(
       ? 'never gets all its tokens'
       : isInClosedLoop
         ? 'is in a loop that nothing leads into'
-        : 'never occurs';
+        : node.kind === 'catch' || node.kind === 'start' || host !== undefined
+          ? 'never occurs'
+          : 'is never reached';
     const so =
       behind.length === 0
         ? ''

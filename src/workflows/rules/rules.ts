@@ -98,6 +98,12 @@ export const workflowRules = {
     description: 'Concurrent branches merge without a join, so what follows happens twice',
     fix: 'join the branches with a parallel or an inclusive gateway',
   },
+  'ignored-condition': {
+    kind: 'runs on',
+    severity: 'error',
+    description: 'Flows out of a parallel gateway have conditions, which it ignores',
+    fix: 'make it an exclusive or an inclusive gateway, or remove the conditions',
+  },
   disconnected: {
     kind: 'unreachable',
     severity: 'error',

@@ -87,6 +87,20 @@ test.each([
   expect(await found(text)).toEqual(expected);
 });
 
+test('conditions after a parallel gateway are ignored', async () => {
+  const text = processOf(
+    node('parallelGateway', 'g'),
+    tasks('a', 'b'),
+    flow('g', 'a', '=ok'),
+    flows('s>g>b>e', 'a>e'),
+  );
+  expect(await found(text)).toEqual(['error ignored-condition: g']);
+});
+
+test('errors without a code are told apart by the error that they refer to', async () => {
+  expect(await found(caseOf('two-error-codes').replace(/ errorCode="\w+"/g, ''))).toEqual([]);
+});
+
 test('a loop that starts a branch in each round has no missing join', async () => {
   const gateways = ['again', 'more', 'which', 'merge'].map((id) => node('exclusiveGateway', id));
   const text = processOf(
@@ -200,6 +214,24 @@ describe('compensation', () => {
 
   test('of one activity leaves the other', async () => {
     expect(await found(saga('activityRef="b"'))).toContain('error missing-compensation: a');
+  });
+
+  test('runs after its subprocess has ended, so the boundary events of that do not catch its errors', async () => {
+    const handler = node(
+      'subProcess',
+      'undo',
+      event('startEvent', 'on', 'compensate') + tasks('refund') + flows('on>refund'),
+      'triggeredByEvent="true"',
+    );
+    const inside = node('startEvent', 'in') + tasks('pay') + flows('in>pay') + handler;
+    const text = processOf(
+      node('subProcess', 'book', inside),
+      event('boundaryEvent', 'failed', 'error', 'attachedToRef="book"'),
+      event('intermediateThrowEvent', 'throw', 'compensate'),
+      tasks('report'),
+      flows('s>book>throw>report>e', 'failed>report'),
+    );
+    expect(await found(text)).toEqual([]);
   });
 
   test('happens before a cancelled transaction is left', async () => {
