@@ -127,7 +127,12 @@ describe('a folder', () => {
       'README.md': json,
       'main.tf': 'resource "aws_sfn_state_machine" "a" { definition = file("fine.asl.json") }',
       'node_modules/a.asl.json': json,
-      'sam.yaml': stringify({ Resources: { Shop: machine({ DefinitionUri: 'fine.asl.json' }) } }),
+      'sam.yaml': stringify({
+        Resources: {
+          Shop: machine({ DefinitionUri: 's3://shop/a.json' }),
+          Read: machine({ DefinitionUri: './fine.asl.json' }),
+        },
+      }),
       'package.json': '{}',
     });
     expect((await data('.')).skipped.map(({ file }: { file: string }) => file)).toEqual([
@@ -135,11 +140,11 @@ describe('a folder', () => {
       'cdk.out/tree.json',
       'main.tf',
       'node_modules',
-      'sam.yaml',
+      'sam.yaml#Shop',
     ]);
     expect(await run('.')).toMatchObject({
       code: 0,
-      out: expect.stringContaining('Skipped: sam.yaml: the definition of Shop is in fine.asl.json'),
+      out: expect.stringContaining('Skipped: sam.yaml#Shop: its definition is in s3://shop/a.json'),
     });
   });
 

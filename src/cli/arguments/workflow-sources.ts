@@ -1,10 +1,11 @@
 /** FILE|DIR of `workflow`: the workflows that the arguments name, whatever their format. */
+import { dirname, resolve } from 'node:path';
 import { matchesGlob } from '../../findings/policy.ts';
 import { isUserMistake, UserMistake } from '../../index.ts';
 import { type Workflow, workflowsIn } from '../../studies/workflows/workflow-reports.ts';
 import type { WorkflowResults } from '../../studies/workflows/workflow-summary.ts';
 import { compositionFindings } from '../../workflows/index.ts';
-import { definedElsewhere } from '../../workflows/sources/detect.ts';
+import { definedElsewhere, type Reference } from '../../workflows/sources/detect.ts';
 import { unknownUntilApply } from '../../workflows/sources/terraform.ts';
 import type { Config } from '../files/config-file.ts';
 import { readText, sourceOf } from '../files/reading.ts';
@@ -39,19 +40,27 @@ export async function workflowSources(
   const workflows: Workflow[] = [];
   const refused: string[] = [];
   const skipped: WorkflowResults['skipped'][number][] = [];
-  for (const { path, skipped: reason } of files) {
+  const read = new Set(
+    files.filter((one) => one.skipped === undefined).map(({ path }) => resolve(io.cwd, path)),
+  );
+  const listUnread = (template: string, references: readonly Reference[]): void => {
+    for (const { name, elsewhere } of references) {
+      const [file, reason] = [`${template}#${name}`, `its definition is in ${elsewhere}`];
+      if (elsewhere === unknownUntilApply) refused.push(`${file}: ${reason}`);
+      else if (!read.has(resolve(io.cwd, dirname(template), elsewhere)))
+        skipped.push({ file, reason });
+    }
+  };
+  for (const { path, skipped: reason, references } of files) {
     if (reason !== undefined) skipped.push({ file: path, reason });
+    else if (references !== undefined) listUnread(path, references);
     else if (isCompositionFile(path) && typed.includes(path))
       workflows.push(await compositionIn(path, io));
     else
       try {
         const text = await readText(pathOf(path), io);
         workflows.push(...(await workflowsIn(text, sourceOf(path))));
-        for (const { name, elsewhere } of path === pathOf(path) ? definedElsewhere(text) : [])
-          if (elsewhere === unknownUntilApply)
-            refused.push(`${path}#${name}: its definition is ${elsewhere}`);
-          else
-            skipped.push({ file: `${path}#${name}`, reason: `its definition is in ${elsewhere}` });
+        if (path === pathOf(path)) listUnread(path, definedElsewhere(text));
       } catch (error) {
         if (isOneFile || !isUserMistake(error)) throw error;
         refused.push(error.message);

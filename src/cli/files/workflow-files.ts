@@ -2,7 +2,7 @@
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isUserMistake } from '../../index.ts';
-import { detect, isNamedWorkflow } from '../../workflows/sources/detect.ts';
+import { detect, isNamedWorkflow, type Reference } from '../../workflows/sources/detect.ts';
 import { fileReason } from './reading.ts';
 import { textOf } from './text.ts';
 
@@ -11,6 +11,8 @@ export interface FoundFile {
   /** As it was typed, with the path within the folder. */
   readonly path: string;
   readonly skipped?: string;
+  /** Of a template without definitions, which is not read: where they are. */
+  readonly references?: readonly Reference[];
 }
 
 /** They hold the files of others, or copies. */
@@ -54,7 +56,7 @@ export async function workflowFilesIn(
     if (detection.is === 'skipped') return detection.reason;
     if (isExcluded(path)) return 'excluded by the config file';
     seen.add(full);
-    found.push({ path });
+    found.push(detection.is === 'template' ? { path, references: detection.references } : { path });
     return undefined;
   };
   const attempt = async (path: string, name: string | undefined): Promise<void> => {

@@ -64,7 +64,8 @@ export function choiceAgainst(
     );
   };
   const candidates = path.filter(({ token: { node }, passes }) => {
-    const isChoice = node.outgoing.length + node.handlers.length > 1 && node.kind !== 'parallel';
+    const interruptions = node.handlers.filter(({ interrupts }) => interrupts);
+    const isChoice = node.outgoing.length + interruptions.length > 1 && node.kind !== 'parallel';
     return isChoice && node.parent === join.parent && passes.includes(node);
   });
   const against = candidates.slice(-50).findLast(({ token, passes }) => {

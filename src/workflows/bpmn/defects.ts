@@ -46,6 +46,11 @@ export const lostWait = ({ places }: View): BpmnNode | undefined =>
 export const failures = ({ places }: View): readonly BpmnNode[] =>
   places.filter(({ kind }) => kind === 'failed').map(({ node }) => node);
 
+/** At the top level, an error end event is how a process reports a failure to its caller. */
+export function isForCaller({ parent }: BpmnNode): boolean {
+  return (parent?.isEventSubprocess === true ? parent.parent : parent)?.kind === 'process';
+}
+
 /** Completed activities with a compensation handler, in the processes that have failed. */
 export function uncompensated(view: View): readonly BpmnNode[] {
   const failed = failures(view).map(processOf);

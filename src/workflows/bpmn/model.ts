@@ -4,6 +4,7 @@ import {
   collisions,
   deadlockedJoins,
   failures,
+  isForCaller,
   lostWait,
   uncompensated,
   waitingNodes,
@@ -63,6 +64,13 @@ export function bpmnModel({ processes }: BpmnProcess, name = 'process') {
         viewed((view) => !canMove(view, 'certain', 'awaited')),
         {
           description: 'From every state, the process can still come to rest.',
+        },
+      ),
+      invariant(
+        'every error is caught',
+        viewed((view) => failures(view).every(isForCaller)),
+        {
+          description: 'An error that a subprocess throws has a handler.',
         },
       ),
       ...(hasCompensation

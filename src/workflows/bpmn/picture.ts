@@ -34,7 +34,7 @@ export function bpmnPicture(
     finding === undefined
       ? []
       : brokenInto(
-          `${sentenceOf(finding)} Blue: the path that leads there. Red and dashed around: where it goes wrong.`,
+          `${sentenceOf(finding)} The counterexample is blue, and the element at fault has a dashed red frame.`,
           13,
           width - 2 * margin,
         );

@@ -15,7 +15,6 @@ import {
   isJoin,
   isMerge,
   isScope,
-  processOf,
 } from './graph.ts';
 import type { Move, View } from './move.ts';
 import { movesOf } from './moves.ts';
@@ -23,14 +22,6 @@ import { memoized, type Net, type Place } from './net.ts';
 
 /** Returns a function that lists the moves of the first independent token, or undefined if there is none. */
 export function reducer(net: Net) {
-  /** Whether tokens of a process can be removed by a move of another token. */
-  const isInterruptible = memoized((process) =>
-    [process, ...descendantsOf(process)].some(
-      (node) =>
-        (isScope(node) && node.handlers.some(({ interrupts }) => interrupts)) ||
-        (node.kind === 'end' && ['terminate', 'error', 'cancel'].includes(node.trigger)),
-    ),
-  );
   /** Whether anything that happens while a scope runs outlasts an interruption of it. */
   const hasLastingEffects = memoized(
     (scope) =>
@@ -45,6 +36,27 @@ export function reducer(net: Net) {
   const inclusiveJoins = memoized((scope) =>
     scope.children.filter((node) => node.kind === 'inclusive' && isJoin(node)),
   );
+
+  /**
+   * Whether an end event lies on a side path of a choice. The other tokens do all that they can on the main path, so
+   * they need not move before this event interrupts them.
+   */
+  const isAvoidable = memoized((end) => {
+    if (end.kind !== 'end' || inclusiveJoins(end.parent as BpmnNode).length > 0) return false;
+    const before = new Set([end]);
+    const choices: BpmnNode[] = [];
+    for (const { incoming } of before)
+      for (const { source } of incoming) {
+        const isPlain = source.outgoing.length === 1 && source.handlers.length === 0;
+        if (source.kind === 'boundary' && source.interrupts && source.host?.kind === 'task')
+          choices.push(source.host);
+        else if (source.kind === 'exclusive' && source.outgoing.length > 1) choices.push(source);
+        else if (isPlain && (source.kind === 'task' || source.kind === 'exclusive'))
+          before.add(source);
+        else return false;
+      }
+    return choices.length > 0 && choices.every(hasMainPath);
+  });
 
   function commutes(view: View, token: Place, moves: readonly Move[]): boolean {
     const { node, kind } = token;
@@ -68,13 +80,12 @@ export function reducer(net: Net) {
         return false;
     }
     for (const move of moves) {
-      const { takes, puts, clears } = move;
-      if (cutsOffOthers(view, move) && hasLastingEffects(clears as BpmnNode)) return false;
-      for (const place of [...takes, ...puts]) {
-        if (place.kind === 'done') return false;
-        if (place.kind === 'message' && isInterruptible(processOf(node))) return false;
-      }
+      if (cutsOffOthers(view, move) && hasLastingEffects(move.clears as BpmnNode)) return false;
     }
+    const isLasting = moves.some(({ takes, puts }) =>
+      [...takes, ...puts].some((place) => place.kind === 'done' || place.kind === 'message'),
+    );
+    if (isLasting && canBeOvertaken(view, token)) return false;
     return node.parent === undefined || !meetsOthers(view, token);
   }
 
@@ -100,7 +111,7 @@ export function reducer(net: Net) {
     // After a loss, the search looks for a state in which only outside events can happen.
     const isAfterLoss = view.places.some(({ kind }) => kind === 'lost');
     const advances = (move: Move): boolean =>
-      !cutsOffOthers(view, move) &&
+      (!cutsOffOthers(view, move) || isAvoidable(move.token.node)) &&
       (move.nature === 'certain' || (move.nature === 'awaited' && !isAfterLoss));
     for (const token of view.places) {
       const moves = movesOf(view, token);
@@ -121,6 +132,33 @@ function cutsOffOthers(view: View, { token, clears }: Move): boolean {
         view.tokensIn(scope).length > 1 ||
         scope.handlers.some(({ trigger }) => trigger !== 'error'),
     );
+}
+
+/** Whether tasks and exclusive gateways alone lead from a node to a join or to an end that interrupts nothing. */
+function hasMainPath(choice: BpmnNode): boolean {
+  const seen = new Set([choice]);
+  for (const node of seen) {
+    if (isJoin(node) || (node.kind === 'end' && node.trigger === 'none')) return true;
+    if (node.kind === 'exclusive' || (node.kind === 'task' && node.outgoing.length === 1))
+      for (const { target } of node.outgoing) seen.add(target);
+  }
+  return false;
+}
+
+/** Whether a handler or another token can interrupt this one, or throw a compensation, before it moves. */
+function canBeOvertaken(view: View, token: Place): boolean {
+  const { node } = token;
+  const scopes = ancestorsOf(node);
+  if (scopes.some(({ handlers }) => handlers.length > 0)) return true;
+  if (scopes.slice(1).some((scope) => view.tokensIn(scope).length > 1)) return true;
+  const tokens = view.tokensIn(node.parent);
+  const others = isJoin(node)
+    ? tokens.filter((one) => one.node !== node)
+    : tokens.toSpliced(tokens.indexOf(token), 1);
+  const ahead = [...flowsReachedBy(view.net, others, node)].map(({ target }) => target);
+  return [...others.map((one) => one.node), ...ahead].some(
+    (one) => isScope(one) || ['terminate', 'error', 'cancel', 'compensate'].includes(one.trigger),
+  );
 }
 
 /** A superset of the flows that these tokens can reach while a token in `resting` does not move. */

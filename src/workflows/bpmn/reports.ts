@@ -1,6 +1,7 @@
 /** The words of each finding in a BPMN process. */
 import { type Finding, findingOf } from '../rules/finding.ts';
 import type { RuleId } from '../rules/rules.ts';
+import { isForCaller } from './defects.ts';
 import { awaitedBy, type BpmnNode, downstreamOf, type Flow, processOf } from './graph.ts';
 import type { Move } from './move.ts';
 
@@ -171,12 +172,10 @@ export function uncaughtError(event: BpmnNode, path: readonly Move[]): Finding {
         ? 'an error'
         : `the error ${event.code}`;
   const scope = event.parent as BpmnNode;
-  // At the top level, an error end event is how a process reports a failure to its caller.
-  const isForCaller = (scope.isEventSubprocess ? scope.parent : scope)?.kind === 'process';
   return report(
     'uncaught-error',
-    isForCaller ? [event] : [event, scope],
-    isForCaller
+    isForCaller(event) ? [event] : [event, scope],
+    isForCaller(event)
       ? {
           what: `${event.name} ends the process with ${error}, which only a calling process can catch`,
           fix: 'catch it on the call activity, or in an event subprocess',

@@ -163,7 +163,10 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           states[own] = service('events:emit');
           break;
         case 'listen': {
-          states[own] = service('open:listen.waitForTaskToken');
+          const to = isObject(task.listen) && isObject(task.listen.to) ? task.listen.to : {};
+          // A subscription that is meant to last forever needs no timeout.
+          const isEndless = /^\W*false\W*$/.test(String(to.until));
+          states[own] = service(isEndless ? 'open:listen' : 'open:listen.waitForTaskToken');
           const each = task.foreach ?? (isObject(task.listen) ? task.listen.foreach : undefined);
           if (!isObject(each) || each.do === undefined) break;
           // Its tasks run once for each event that was received.

@@ -2,13 +2,20 @@
 import { parseDocument } from 'yaml';
 import { isBpmn } from '../bpmn/read.ts';
 import { isObject, type Json } from '../data/json.ts';
-import { enclosedDefinitions } from '../definition/enclosing.ts';
+import { type Enclosed, enclosedDefinitions } from '../definition/enclosing.ts';
 import { hasInlineDefinition, isTerraformSource } from './terraform.ts';
 
 /** `workflow`: it is read, and an error in it fails the command. `skipped`: it only resembles one, and is listed. */
 export type Detection =
   | { readonly is: 'workflow' | 'other' }
-  | { readonly is: 'skipped'; readonly reason: string };
+  | { readonly is: 'skipped'; readonly reason: string }
+  /** A template that only refers to definitions. */
+  | { readonly is: 'template'; readonly references: readonly Reference[] };
+
+export interface Reference {
+  readonly name: string;
+  readonly elsewhere: string;
+}
 
 const codeOrProse =
   /\.([cm]?[jt]sx?|py|java|kt|scala|go|rs|rb|php|cs|sh|ps1|ipynb|md|mdx|rst|adoc|html?|svg|snap|map|log)$/i;
@@ -29,7 +36,7 @@ export function detect(text: string, path: string): Detection {
     (startAt.test(text) || /Type["']?\s*:\s*["']?(Task|Choice|Pass)\b/.test(text));
   if (isTerraformSource(path)) {
     if (hasInlineDefinition(text)) return { is: 'workflow' };
-    return /aws_sfn_state_machine|modules\/step-functions/.test(text)
+    return /resource\s+"aws_sfn_state_machine"|modules\/step-functions/.test(text)
       ? { is: 'skipped', reason: 'Terraform source, whose definitions are in other files' }
       : { is: 'other' };
   }
@@ -49,7 +56,10 @@ export function detect(text: string, path: string): Detection {
     reason: 'it mentions a workflow, but is neither a definition nor a template',
   } as const;
   // What cannot be parsed goes to the reader, which says why.
-  if (value === undefined) return hasStates || isOpen ? { is: 'workflow' } : mention;
+  if (value === undefined)
+    return hasStates || isOpen
+      ? { is: 'workflow' }
+      : { is: 'skipped', reason: 'it contains no definition, and is not valid JSON or YAML' };
   if (!isObject(value)) return mention;
   const isDefinition = ['States', 'StartAt', 'specVersion'].some((key) => value[key] !== undefined);
   if (isDefinition || (isObject(value.document) && value.document.dsl !== undefined))
@@ -58,21 +68,17 @@ export function detect(text: string, path: string): Detection {
   if (enclosed.length === 0) return mention;
   if (value.Resources === undefined || enclosed.some(({ definition }) => definition !== undefined))
     return { is: 'workflow' };
-  const places = enclosed.map(
-    ({ name, elsewhere }) => `the definition of ${name} is in ${elsewhere}`,
-  );
-  return { is: 'skipped', reason: places.join('; ') };
+  return { is: 'template', references: referencesOf(enclosed) };
 }
 
 /** The state machines of a template that is read, whose definitions it does not contain. */
-export function definedElsewhere(
-  text: string,
-): readonly { readonly name: string; readonly elsewhere: string }[] {
+export function definedElsewhere(text: string): readonly Reference[] {
   const value = machineResource.test(text) ? dataOf(text) : undefined;
-  return ((isObject(value) && enclosedDefinitions(value)) || []).flatMap(({ name, elsewhere }) =>
-    elsewhere === undefined ? [] : [{ name, elsewhere }],
-  );
+  return referencesOf((isObject(value) && enclosedDefinitions(value)) || []);
 }
+
+const referencesOf = (enclosed: readonly Enclosed[]): readonly Reference[] =>
+  enclosed.flatMap(({ name, elsewhere }) => (elsewhere === undefined ? [] : [{ name, elsewhere }]));
 
 function dataOf(text: string): Json | undefined {
   try {

@@ -32,7 +32,7 @@ const defects: Readonly<Record<string, readonly string[]>> = {
 test.each(readdirSync(folder).map((file) => file.replace('.bpmn', '')))('%s', async (name) => {
   const expected = defects[name] ?? [];
   expect(await found(caseOf(name))).toEqual(expected);
-  if (expected.some((one) => /uncaught-error: Bad|disconnected/.test(one))) return;
+  if (expected.some((one) => one.includes('disconnected'))) return;
   const { verdict } = check(bpmnModel(await readBpmn(caseOf(name), name)));
   expect(verdict).toBe(expected.some((one) => one.startsWith('error')) ? 'violated' : 'holds');
 });
@@ -253,7 +253,7 @@ describe('compensation', () => {
 });
 
 describe('size', () => {
-  test('40 parallel branches with choices and waits take states in proportion, and a defect in one is found', async () => {
+  test('40 parallel branches with choices take states in proportion, and a defect in one is found', async () => {
     const branch = (i: number): string =>
       node('exclusiveGateway', `x${i}`) +
       node(i === 25 ? 'parallelGateway' : 'exclusiveGateway', `m${i}`) +
@@ -272,6 +272,45 @@ describe('size', () => {
       isComplete: true,
       findings: [{ rule: 'deadlock', states: ['m25', 'x25'] }],
     });
+    expect(answer.distinct).toBeLessThan(500);
+  });
+
+  test.each([
+    [
+      'an error that ends the process',
+      (i: number) =>
+        event('boundaryEvent', `on${i}`, 'error', `attachedToRef="t${i}"`) + flows(`on${i}>stop`),
+      'error',
+    ],
+    [
+      'a compensation',
+      (i: number) =>
+        event('boundaryEvent', `on${i}`, 'compensate', `attachedToRef="t${i}"`) +
+        tasks(`u${i}`) +
+        `<association sourceRef="on${i}" targetRef="u${i}"/>`,
+      'compensate',
+    ],
+  ])('so do 40 parallel tasks, each with %s', async (_, handler, last) => {
+    const all = Array.from(
+      { length: 40 },
+      (_, i) => tasks(`t${i}`) + handler(i) + flows(`fork>t${i}>join`),
+    );
+    const ending =
+      last === 'error'
+        ? flows('join>e')
+        : node('exclusiveGateway', 'x') + flows('join>x>e', 'x>stop');
+    const answer = await answerOf(
+      processOf(
+        node('parallelGateway', 'fork'),
+        node('parallelGateway', 'join'),
+        event('endEvent', 'stop', last),
+        ...all,
+        ending,
+        flows('s>fork'),
+      ),
+    );
+    expect(answer.isComplete).toBe(true);
+    expect(answer.findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
     expect(answer.distinct).toBeLessThan(500);
   });
 
