@@ -49,7 +49,7 @@ export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): Bp
   return fork?.token.node ?? pair[0].node.parent;
 }
 
-/** The last choice on the path after which no token could reach these flows any more. */
+/** The last choice or boundary event on the path after which no token could reach these flows any more. */
 export function choiceAgainst(
   path: readonly Move[],
   join: BpmnNode,
@@ -78,7 +78,8 @@ export function choiceAgainst(
       )
     );
   });
-  return against?.token.node;
+  const handler = against?.token.node.handlers.find((one) => against.passes.includes(one));
+  return handler ?? against?.token.node;
 }
 
 /**

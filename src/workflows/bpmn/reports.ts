@@ -40,13 +40,20 @@ export function joinDeadlock(
   path: readonly Move[],
 ): Finding {
   const sources = listed(missing.map(({ source }) => source));
-  const cause = choice === undefined ? '' : `, because ${choice.name} took another path`;
+  const host = choice?.host;
+  const cause =
+    choice === undefined
+      ? ''
+      : `, because ${choice.name} ${host === undefined ? 'took another path' : `interrupted ${host.name}`}`;
   return report(
     'deadlock',
-    [join, choice],
+    [join, choice, host],
     {
       what: `the process is stuck at ${join.name}: it waits for a token from ${sources} that never comes${cause}`,
-      fix: 'merge alternative paths with an exclusive gateway, and optional ones with an inclusive gateway; a parallel join needs a token on every incoming flow',
+      fix:
+        host !== undefined
+          ? 'lead the path of the boundary event back to the join through an exclusive gateway, or end it with a terminate event'
+          : 'merge alternative paths with an exclusive gateway, and optional ones with an inclusive gateway; a parallel join needs a token on every incoming flow',
     },
     path,
   );
