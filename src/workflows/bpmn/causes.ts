@@ -22,7 +22,8 @@ function lineages(path: readonly Move[]): ReadonlyMap<Place, readonly Lineage[]>
 
 /**
  * The node at which the two tokens parted. Undefined if both have since passed the same node: then they were merged
- * earlier, or they stem from different rounds of a loop, and the place at which they meet is not at fault.
+ * earlier, or they stem from different rounds of a loop, and the place at which they meet is not at fault. Nor is it
+ * if two non-interrupting events share a path, which is meant to run for each of them.
  */
 export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): BpmnNode | undefined {
   const tokens = lineages(path);
@@ -34,19 +35,22 @@ export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): Bp
   }) as [Move[], Move[]];
   const shared = new Set(second);
   const fork = first.find((move) => shared.has(move));
-  const since = (moves: readonly Move[]): readonly BpmnNode[] =>
-    moves.slice(0, fork && moves.indexOf(fork)).map(({ token }) => token.node);
-  const passed = new Set(since(first));
-  // A task and its non-interrupting boundary event part at the task.
-  const handler = path.findLast(
-    (move) =>
-      first.includes(move) !== shared.has(move) &&
-      move.token.node.handlers.some((one) => !one.interrupts && move.passes.includes(one)),
+  const branches = [first, second].map((moves) => moves.slice(0, fork && moves.indexOf(fork))) as [
+    Move[],
+    Move[],
+  ];
+  // A non-interrupting event makes a token beside that of its activity.
+  const spawns = branches.map((moves) =>
+    moves.find(({ token, passes }) =>
+      token.node.handlers.some((one) => !one.interrupts && passes.includes(one)),
+    ),
   );
-  const common = since(second).filter((node) => passed.has(node));
-  if (common.some((node) => node !== handler?.token.node)) return undefined;
-  if (common.length > 0) return handler?.token.node;
-  return fork?.token.node ?? pair[0].node.parent;
+  if (!spawns.includes(undefined)) return undefined;
+  const host = spawns.find((move) => move !== undefined)?.token.node;
+  const passed = new Set(branches[0].map(({ token }) => token.node));
+  const common = branches[1].map(({ token }) => token.node).filter((node) => passed.has(node));
+  if (common.some((node) => node !== host)) return undefined;
+  return common[0] ?? fork?.token.node ?? pair[0].node.parent;
 }
 
 /** The last choice or boundary event on the path after which no token could reach these flows any more. */

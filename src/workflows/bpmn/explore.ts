@@ -32,7 +32,10 @@ export interface Exploration {
 }
 
 /** The entries of all markings together. It bounds the memory where markings are long. */
-const maxEntries = 20_000_000;
+const maxEntries = 30_000_000;
+
+/** For each state of the budget, the entries of markings that may be computed. It bounds the time. */
+const workPerState = 300;
 
 export function explore(
   net: Net,
@@ -44,6 +47,9 @@ export function explore(
   const states: State[] = [];
   const known = new Map<string, State>();
   let entries = 0;
+  let work = 0;
+  let reportedWork = 0;
+  const maxWork = Math.max(maxStates, 200_000) * workPerState;
   let isBounded = false;
   const stateOf = (marking: Marking, parent: State | undefined): State => {
     const key = marking.join();
@@ -67,6 +73,7 @@ export function explore(
     const isQuiet = !moves.some(({ nature }) => nature === 'certain') && reduced === undefined;
     const isStuck = isQuiet && !moves.some(({ nature }) => nature === 'awaited');
     if (isNew) visitor.state(state, view, { isQuiet, isStuck });
+    work += moves.length * state.marking.length;
     state.isFull = reduced === undefined;
     // What follows a wait that has lasted for ever was also reached without it.
     if (isQuiet && view.places.some(({ kind }) => kind === 'lost')) return;
@@ -81,8 +88,10 @@ export function explore(
   stateOf(net.initial, undefined);
   for (let position = 0; ; ) {
     for (; position < states.length; position++) {
-      const isSpent = position >= maxStates || entries > maxEntries;
-      if (isSpent || (position % 4096 === 4095 && !visitor.goesOn(position)))
+      const isSpent = position >= maxStates || entries > maxEntries || work > maxWork;
+      const isDue = position % 4096 === 4095 || work - reportedWork > 1_000_000;
+      if (isDue) reportedWork = work;
+      if (isSpent || (isDue && !visitor.goesOn(position)))
         return { distinct: position, isComplete: false, isBounded, traps: [] };
       expand(states[position] as State, isReduced, true);
     }

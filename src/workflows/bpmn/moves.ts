@@ -146,11 +146,10 @@ function entryMoves(view: View, token: Place): readonly Move[] {
 export function missingAt(view: View, join: BpmnNode): readonly Flow[] {
   const empty = join.incoming.filter((flow) => !view.has(view.net.on(flow)));
   if (join.kind === 'parallel' || empty.length === 0) return empty;
-  const upstream = view.net.upstream(join);
   const isEmpty = new Set(empty);
   // A token that can also reach a flow that has a token belongs to a later activation.
   return view.tokensIn(join.parent).flatMap(({ node }) => {
-    const reached = upstream.get(node) ?? [];
+    const reached = view.net.upstream(node)(join);
     return reached.every((flow) => isEmpty.has(flow)) ? reached : [];
   });
 }

@@ -13,6 +13,7 @@ import {
   isScope,
   lacksIncoming,
 } from './graph.ts';
+import { type Upstream, upstreamOf } from './upstream.ts';
 
 export interface Place {
   readonly index: number;
@@ -48,8 +49,7 @@ export interface Net {
   readonly failures: (task: BpmnNode) => readonly BpmnNode[];
   /** Whether an event of the file throws what this handler catches. */
   readonly isThrown: (handler: BpmnNode) => boolean;
-  /** For an inclusive join: by node, the incoming flows that it leads to without passing the join. */
-  readonly upstream: (join: BpmnNode) => ReadonlyMap<BpmnNode, readonly Flow[]>;
+  readonly upstream: Upstream;
   /** Whether its completion must be remembered for a compensation. */
   readonly isCompensable: (node: BpmnNode) => boolean;
 }
@@ -110,7 +110,7 @@ export function netOf(processes: readonly BpmnNode[]): Net {
     branching: memoized(branchingOf),
     failures: memoized((task) => failuresOf(task, thrown)),
     isThrown: (handler) => thrown.has(handler),
-    upstream: memoized(upstreamOf),
+    upstream: upstreamOf(nodes),
     isCompensable,
   };
 }
@@ -128,21 +128,6 @@ function failuresOf(
         if (handler.code === undefined || !thrown.has(handler)) found.push(handler);
     for (const { code } of handlers) caught.add(code);
     if (caught.has(undefined)) break;
-  }
-  return found;
-}
-
-function upstreamOf(join: BpmnNode): ReadonlyMap<BpmnNode, readonly Flow[]> {
-  const found = new Map<BpmnNode, Flow[]>();
-  const owner = ({ source }: Flow): BpmnNode =>
-    source.kind === 'boundary' ? (source.host as BpmnNode) : source;
-  for (const flow of join.incoming) {
-    const seen = new Set([owner(flow)]);
-    for (const node of seen) {
-      if (node === join) continue;
-      found.set(node, [...(found.get(node) ?? []), flow]);
-      for (const before of node.incoming) seen.add(owner(before));
-    }
   }
   return found;
 }

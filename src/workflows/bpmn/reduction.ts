@@ -95,8 +95,9 @@ export function reducer(net: Net) {
     const scope = node.parent as BpmnNode;
     const tokens = view.tokensIn(scope);
     if (tokens.length === 1) return false;
+    const leadsTo = net.upstream(node);
     const meetings = inclusiveJoins(scope).filter(
-      (join) => join === node || (net.upstream(join).get(node)?.length ?? 0) > 1,
+      (join) => join === node || leadsTo(join).length > 1,
     );
     if (token.kind === 'flow' && isMerge(node)) meetings.push(node);
     if (meetings.length === 0) return false;
@@ -175,7 +176,7 @@ function flowsReachedBy(net: Net, tokens: readonly Place[], resting: BpmnNode): 
     else flows.add(flow);
   for (const { target } of flows) {
     const held =
-      isJoin(target) && target.kind === 'inclusive' ? net.upstream(target).get(resting) : undefined;
+      isJoin(target) && target.kind === 'inclusive' ? net.upstream(resting)(target) : undefined;
     const needed = target.kind === 'parallel' ? target.incoming : (held ?? []);
     const isOpen =
       target.kind === 'parallel'

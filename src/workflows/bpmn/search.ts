@@ -20,6 +20,9 @@ import { structureFindings, unreachedFindings } from './structure.ts';
 /** Of the states with a possible defect at one node, how many are examined for its cause. */
 const maxExamined = 200;
 
+/** Further findings have no counterexample, since thousands of long ones would take quadratic time. */
+const maxCounterexamples = 100;
+
 export interface SearchOptions {
   readonly maxStates: number;
   /** False ends the search. */
@@ -40,6 +43,8 @@ export function search(net: Net, { maxStates, goesOn, isReduced }: SearchOptions
     const finding = found.has(key) ? undefined : make();
     if (finding !== undefined) found.set(key, finding);
   };
+  const counterexample = (state: State) =>
+    found.size < maxCounterexamples ? pathTo(net, state) : [];
   const isExamined = (node: BpmnNode): boolean => {
     examined.set(node, (examined.get(node) ?? 0) + 1);
     return (examined.get(node) as number) <= maxExamined;
@@ -47,7 +52,7 @@ export function search(net: Net, { maxStates, goesOn, isReduced }: SearchOptions
   const keepLost = (state: State, view: View): boolean => {
     const lost = lostWait(view);
     if (lost !== undefined)
-      keep('wait', lost, () => reports.unboundedWait(lost, pathTo(net, state)));
+      keep('wait', lost, () => reports.unboundedWait(lost, counterexample(state)));
     return lost !== undefined;
   };
   const visit: Visitor['state'] = (state, view, { isQuiet, isStuck }) => {
@@ -86,10 +91,12 @@ export function search(net: Net, { maxStates, goesOn, isReduced }: SearchOptions
       });
     }
     for (const end of failures(view)) {
-      keep('error', end, () => reports.uncaughtError(end, path()));
+      keep('error', end, () => reports.uncaughtError(end, counterexample(state)));
       const left = uncompensated(view).filter((one) => processOf(one) === processOf(end));
       if (left.length > 0)
-        keep('compensation', end, () => reports.missingCompensation(left, end, path()));
+        keep('compensation', end, () =>
+          reports.missingCompensation(left, end, counterexample(state)),
+        );
     }
   };
   const soFar = (): readonly Finding[] => [

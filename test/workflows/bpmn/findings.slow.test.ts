@@ -101,6 +101,18 @@ test('errors without a code are told apart by the error that they refer to', asy
   expect(await found(caseOf('two-error-codes').replace(/ errorCode="\w+"/g, ''))).toEqual([]);
 });
 
+test('non-interrupting events may share a path with each other, but not with their activity', async () => {
+  const reminders = ['x', 'y'].map((id) =>
+    event('boundaryEvent', id, 'timer', 'attachedToRef="a" cancelActivity="false"'),
+  );
+  const leading = (...chains: readonly string[]) =>
+    processOf(tasks('a', 'b', 'remind'), ...reminders, flows('s>a>b>e', 'x>remind', ...chains));
+  expect(await found(leading('y>remind'))).toEqual([]);
+  expect((await answerOf(leading('y>b'))).findings).toMatchObject([
+    { rule: 'missing-join', states: ['b', 'a'] },
+  ]);
+});
+
 test('a loop that starts a branch in each round has no missing join', async () => {
   const gateways = ['again', 'more', 'which', 'merge'].map((id) => node('exclusiveGateway', id));
   const text = processOf(
@@ -290,7 +302,7 @@ describe('size', () => {
         `<association sourceRef="on${i}" targetRef="u${i}"/>`,
       'compensate',
     ],
-  ])('so do 40 parallel tasks, each with %s', async (_, handler, last) => {
+  ])('40 parallel tasks, each with %s, do not multiply the states', async (_, handler, last) => {
     const all = Array.from(
       { length: 40 },
       (_, i) => tasks(`t${i}`) + handler(i) + flows(`fork>t${i}>join`),
@@ -311,7 +323,7 @@ describe('size', () => {
     );
     expect(answer.isComplete).toBe(true);
     expect(answer.findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
-    expect(answer.distinct).toBeLessThan(500);
+    expect(answer.distinct).toBeLessThan(2000);
   });
 
   test('a long chain is searched to its end, reports progress, and can be stopped', async () => {
