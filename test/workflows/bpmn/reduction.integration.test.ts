@@ -31,7 +31,10 @@ test('the reduced search has the findings of the full one, in fewer states', asy
   let implied = 0;
   const states = { reduced: 0, full: 0 };
   for (let seed = 0; seed < deepSized(3600, 600); seed++) {
-    const { text } = generated(seed, mixes[seed % 4] ?? [], seed % 3 === 0 ? 0.1 : 0.001);
+    const { text } =
+      seed % 10 === 0
+        ? generated(seed, ['parallel', 'loop', 'loop', 'abort'], 0.3)
+        : generated(seed, mixes[seed % 4] ?? [], seed % 3 === 0 ? 0.1 : 0.001);
     const net = netOf((await readBpmn(text, 'generated.bpmn')).processes);
     const searched = (isReduced: boolean) =>
       search(net, { maxStates: 2000, goesOn: () => true, isReduced });
