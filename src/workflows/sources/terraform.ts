@@ -17,7 +17,7 @@ const objectsOf = (value: Json | undefined): readonly JsonObject[] =>
 
 /** The state machines of a plan or a state, by their addresses; undefined if the value is neither. */
 export function terraformDefinitions(value: JsonObject) {
-  if (value.terraform_version === undefined) return undefined;
+  if (value.terraform_version === undefined && value.planned_values === undefined) return undefined;
   const values = value.planned_values ?? value.values;
   const modules = isObject(values) ? objectsOf([values.root_module ?? null]) : [];
   const pending = [...modules];
