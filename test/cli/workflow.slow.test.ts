@@ -14,7 +14,7 @@ test('findings come as text and as JSON, from a file and from standard input', a
   expect(out).toContain('Assumed: ReleaseStock undoes ReserveStock; RefundCard undoes ChargeCard.');
   const piped = await workflow('- --json', readFileSync(join(root, file), 'utf8'));
   const { findings, longest } = JSON.parse(piped.out);
-  expect(findings).toHaveLength(4);
+  expect(findings).toHaveLength(5);
   expect(longest).toEqual({ seconds: null, unlimited: 'AwaitPacking has no time limit' });
 });
 
@@ -85,10 +85,10 @@ describe('a folder of workflows', () => {
     const { code, out } = await asked('. --out page.html');
     expect(code).toBe(1);
     expect(out).toContain('1 of 2 workflows can wait forever.');
-    expect(out).toMatch(/order\.asl\.json +1 +2 +1\n(.*\n)*template\.yaml#Poll +1/);
+    expect(out).toMatch(/order\.asl\.json +1 +4\n(.*\n)*template\.yaml#Poll +1/);
     expect(out).toContain('Not read: wrong.asl.json, States: there are no states');
     const page = readFileSync(folder.file('page.html'), 'utf8');
-    expect(page).toContain('<li>AwaitPacking gets no answer</li>');
+    expect(page).toContain('<li>AwaitPacking gets no response</li>');
     expect(page).toContain('<svg');
     const { workflows, refused } = JSON.parse((await asked('. --json')).out);
     expect(workflows.map((one: { readonly file: string }) => one.file)).toEqual([

@@ -23,11 +23,12 @@ interface PublicWorkflow {
 const workflows: readonly PublicWorkflow[] = [
   {
     title: 'An order saga',
-    means: 'If reserving stock times out, the customer has paid and gets no refund.',
+    means:
+      'If reserving stock fails with an unexpected error, the customer has paid and gets no refund.',
     source:
       'aws-samples/aws-step-functions-long-lived-transactions/blob/5ca56b7/statemachine/llt.asl.yaml',
     file: 'public/01-order-saga.asl.yaml',
-    last: 'ReserveInventory does not answer within 10 s',
+    last: 'ReserveInventory fails',
   },
   {
     title: 'A travel saga',
@@ -46,52 +47,52 @@ const workflows: readonly PublicWorkflow[] = [
   },
   {
     title: 'Power tuning of functions',
-    means: 'If cleaning up times out, the published versions stay.',
+    means: 'If publishing a version fails, the execution cleans up and reports success.',
     source: 'alexcasalboni/aws-lambda-power-tuning/blob/262ecc2/statemachine/statemachine.asl.json',
     file: 'public/07-lambda-power-tuning.asl.json',
-    last: 'CleanUpOnError does not answer in time',
+    last: 'CleanUpOnError succeeds',
   },
   {
-    title: 'Stack sets',
-    means: 'If its instances cannot be created, an empty stack set stays.',
-    source: folderOf('sfn-cfn-stacksets-workflow-cdk'),
-    file: 'collection/sfn-cfn-stacksets-workflow-cdk__statemachine.asl.json',
-    last: 'CreateStackInstances fails',
+    title: 'An EMR job',
+    means: 'If a step fails, the cluster keeps running.',
+    source: folderOf('manage-emr-job-cdk'),
+    file: 'collection/manage-emr-job-cdk__statemachine.asl.json',
+    last: 'Run first step fails, also on its 3 retries',
   },
   {
     title: 'A checkout',
     means: 'If one answer of the payment service is lost, the order waits forever.',
     source: folderOf('checkout-processing-workflow'),
     file: 'collection/checkout-processing-workflow__checkout_workflow.asl.json',
-    last: 'Third Party Payment Service HTTPS Endpoint gets no answer',
+    last: 'Third Party Payment Service HTTPS Endpoint gets no response',
   },
   {
     title: 'Approvals by two people',
     means: 'One person who does not answer holds up everything, forever.',
     source: folderOf('parallel-human-approval'),
     file: 'collection/parallel-human-approval__StateMachine.asl.json',
-    last: 'SNS Publish to Approver 1 gets no answer',
+    last: 'SNS Publish to Approver 1 gets no response',
   },
   {
     title: 'A catalogue of videos',
     means: 'If one notification is lost, a video is never catalogued.',
     source: folderOf('sfn-rekognition-video-catalog-workflow'),
     file: 'collection/sfn-rekognition-video-catalog-workflow__statemachine.asl.json',
-    last: 'Wait for ContentModeration Callback gets no answer',
+    last: 'Wait for ContentModeration Callback gets no response',
   },
   {
     title: 'Stock trading with an approval',
     means: 'If nobody decides about a trade, it stays open forever.',
     source: folderOf('lambda-orchestration-cdk'),
     file: 'collection/lambda-orchestration-cdk__statemachine.asl.json',
-    last: 'Request Human Approval gets no answer',
+    last: 'Request Human Approval gets no response',
   },
   {
     title: 'Orders with checkpoints',
     means: 'If the answer about a payment is lost, the order waits forever.',
     source: folderOf('selective-checkpointing'),
     file: 'collection/selective-checkpointing__statemachineParent.asl.json',
-    last: 'Process Payment gets no answer',
+    last: 'Process Payment gets no response',
   },
 ];
 

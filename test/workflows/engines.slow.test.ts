@@ -1,18 +1,15 @@
-// A workflow file under an orchestrator: without crashes it does what the managed service does.
-import fc from 'fast-check';
-import { expect, test } from 'vitest';
+// Checks and runs of a workflow file under both engines.
+import { describe, expect, test } from 'vitest';
 import { check, run } from '../../src/index.ts';
 import { executedWorkflow } from '../../src/workflows/engines/index.ts';
-import { readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
-import { deepSized } from '../sizes.ts';
-import { definitions } from './generated.ts';
+import { readWorkflow } from '../../src/workflows/index.ts';
 
 const read = (definition: object) => readWorkflow(JSON.stringify(definition), 'test');
 const verdictsOf = (definition: object, parameters: object, scope: object = {}) => {
   const system = executedWorkflow(read(definition), 'test');
   const { properties, complete } = check(system, {
     parameters: { engine: 'central', ...parameters },
-    ...{ scope: scope as never, stopAtViolation: false, maxStates: 100_000 },
+    ...{ scope: scope as never, stopAtViolation: false, maxStates: 5000 },
   });
   const verdicts: Readonly<Record<string, string>> = Object.fromEntries(
     properties.map((one) => [one.name, one.verdict]),
@@ -20,34 +17,14 @@ const verdictsOf = (definition: object, parameters: object, scope: object = {}) 
   return { complete: String(complete), ...verdicts };
 };
 
-test('without crashes, a check under an orchestrator and the findings agree', () => {
-  let violated = 0;
-  fc.assert(
-    fc.property(definitions(['Task', 'Pass', 'Wait', 'Map', 'Choice'], 3), (definition) => {
-      const kinds = new Set(workflowFindings(read(definition)).findings.map(({ kind }) => kind));
-      const verdictFor = (kind: 'waits' | 'half done') => (kinds.has(kind) ? 'violated' : 'holds');
-      const verdicts: Readonly<Record<string, string>> = verdictsOf(definition, { known: 'yes' });
-      expect(verdicts).toMatchObject({
-        'nothing stays half done': verdictFor('half done'),
-        'no step has its effect twice': 'holds',
-      });
-      // Of a loop that only data end, a check sees some rounds, and says that it does not know the end.
-      expect([verdictFor('waits'), 'unknown']).toContain(verdicts['it never waits forever']);
-      if (kinds.has('waits') || kinds.has('half done')) violated++;
-    }),
-    { seed: 23, numRuns: deepSized(200, 12) },
-  );
-  expect(violated).toBeGreaterThan(0);
-});
-
 const task = (name: string, more: object) => ({ Type: 'Task', Resource: name, ...more });
+const twice = 'no step has its effect twice';
 const order = {
   StartAt: 'Reserve',
   States: { Reserve: task('a', { Next: 'Charge' }), Charge: task('b', { End: true }) },
 };
 
 test('a crash of the engine repeats what was under way, unless tasks know their calls', () => {
-  const twice = 'no step has its effect twice';
   expect(verdictsOf(order, {}, { crashes: 1 })).toMatchObject({ [twice]: 'violated' });
   expect(verdictsOf(order, { known: 'yes' }, { crashes: 1 })).toMatchObject({
     ...{ complete: 'true', 'it never waits forever': 'holds', [twice]: 'holds' },
@@ -59,4 +36,88 @@ test('a run goes on after a crash, and does nothing twice where tasks know their
   const parameters = { known: 'yes' };
   const { verdict, metrics } = run(system, { seed: 1, scenario: 'engine-crash', parameters });
   expect([verdict, metrics.marks.done, metrics.marks.recovered]).toEqual(['holds', 2, 1]);
+});
+
+const single = (state: object) => ({ StartAt: 'Call', States: { Call: state } });
+
+describe.each(['managed', 'central'])('the %s engine', (engine) => {
+  const simulated = (definition: object, parameters: object, seed = 1) =>
+    run(executedWorkflow(read(definition), 'test'), {
+      seed,
+      parameters: { engine, ...parameters },
+    });
+
+  test.each([
+    ['Parallel', { Branches: [order] }],
+    ['Map', { ItemProcessor: single(task('a', { End: true })) }],
+  ])('repeats what had succeeded when a %s is retried', (Type, parts) => {
+    const All = { Type, ...parts, Retry: [{ ErrorEquals: ['States.ALL'] }], End: true };
+    const { properties } = check(
+      executedWorkflow(read({ StartAt: 'All', States: { All } }), 'test'),
+      { parameters: { engine } },
+    );
+    expect(properties.find(({ name }) => name === twice)?.verdict).toBe('violated');
+  });
+
+  test('does not take the next round of a loop for a retry', () => {
+    const Call = task('a', { Retry: [{ ErrorEquals: ['States.ALL'] }], Next: 'More' });
+    const More = {
+      Type: 'Choice',
+      Choices: [{ Variable: '$.more', BooleanEquals: true, Next: 'Call' }],
+      Default: 'Done',
+    };
+    const States = { Call, More, Done: { Type: 'Succeed' } };
+    expect(verdictsOf({ StartAt: 'Call', States }, { engine })).not.toMatchObject({
+      [twice]: 'violated',
+    });
+  });
+
+  test.each([
+    [600, 'violated'],
+    [1, 'holds'],
+  ])(
+    'with a Wait of %d s under a timeout of 60 s, "nothing stays half done" is %s',
+    (Seconds, verdict) => {
+      const States = {
+        AcquireLock: task('a', { Next: 'Pause' }),
+        Pause: { Type: 'Wait', Seconds, Next: 'ReleaseLock' },
+        ReleaseLock: task('b', { End: true }),
+      };
+      const definition = { TimeoutSeconds: 60, StartAt: 'AcquireLock', States };
+      expect(verdictsOf(definition, { engine, errors: 0 })).toMatchObject({
+        'nothing stays half done': verdict,
+      });
+      expect(simulated(definition, { errors: 0 }).verdict).toBe(verdict);
+    },
+  );
+
+  test('notices a silent worker at its heartbeat, and not at its timeout', () => {
+    const Call = task('a', { HeartbeatSeconds: 5, TimeoutSeconds: 3600, End: true });
+    expect(Math.round(simulated(single(Call), { errors: 0, silence: 100 }).virtualMs / 1000)).toBe(
+      5,
+    );
+  });
+
+  test('counts the attempts of each Retrier separately', () => {
+    const Retry = ['Busy', 'Locked'].map((error) => ({ ErrorEquals: [error], MaxAttempts: 1 }));
+    const calls = Array.from(
+      { length: 20 },
+      (_, seed) =>
+        simulated(single(task('a', { Retry, End: true })), { errors: 100 }, seed).metrics.nodes.Call
+          ?.messages.sent ?? 0,
+    );
+    expect(Math.max(...calls)).toBe(3);
+  });
+
+  test('keeps names in any script, and those of the prototype of objects', () => {
+    const States = {
+      预留图书: task('a', { Next: 'constructor' }),
+      constructor: task('b', { End: true }),
+    };
+    const { metrics } = simulated({ StartAt: '预留图书', States }, { errors: 0 });
+    expect([Object.keys(metrics.nodes), metrics.marks.done]).toEqual([
+      expect.arrayContaining(['预留图书']),
+      2,
+    ]);
+  });
 });

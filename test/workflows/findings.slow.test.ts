@@ -25,18 +25,19 @@ describe('an order that waits for its parcel to be packed', () => {
     expect(isComplete).toBe(true);
     expect(findings.map(({ kind, states }) => `${kind}: ${states.join(', ')}`)).toEqual([
       'waits: AwaitPacking',
-      'half done: ReserveStock',
       'half done: ChargeCard, ReserveStock',
-      'uncaught: ChargeCard',
+      'half done: AwaitPacking, ReserveStock, ChargeCard',
+      'half done: RefundCard, ReserveStock',
+      'half done: ReleaseStock, ReserveStock',
     ]);
     expect(findings[0]?.story).toEqual([
       'ReserveStock succeeds',
       'ChargeCard succeeds',
-      'AwaitPacking gets no answer',
+      'AwaitPacking gets no response',
     ]);
   });
 
-  test('has nothing to find when each step has a limit and a way back', () => {
+  test('has only notes when each step has a timeout and a Catch', () => {
     const mended = JSON.parse(order) as { States: Record<string, Record<string, unknown>> };
     const { States: states } = mended;
     const all = (next: string) => [
@@ -53,11 +54,10 @@ describe('an order that waits for its parcel to be packed', () => {
     for (const name of ['RefundCard', 'ReleaseStock'])
       states[name] = { ...states[name], Retry: patient };
     const { findings } = workflowFindings(readWorkflow(JSON.stringify(mended), 'order'));
-    expect(findings.filter(({ kind }) => kind === 'waits')).toEqual([]);
-    const stories = findings
-      .filter(({ kind }) => kind === 'half done')
-      .map(({ story }) => story.at(-1));
-    for (const last of stories) expect(last).toMatch(/^(RefundCard|ReleaseStock) fails$/);
+    expect(findings.map(({ rule, severity }) => `${severity} ${rule}`)).toEqual([
+      'note failing-compensation',
+      'note failing-compensation',
+    ]);
   });
 
   test('is executed with scripted services', () => {
@@ -103,10 +103,8 @@ describe('which task undoes which', () => {
   });
 
   test('what the user says takes the place of what a Catcher suggests', () => {
-    expect(undoing('Bill', 'RefundPayment')).toEqual({ ReserveStock: 'RefundPayment' });
-    expect(undoing('Bill', 'RefundPayment', [['Bill', 'RefundPayment']])).toEqual({
-      Bill: 'RefundPayment',
-    });
+    expect(undoing('Step', 'Rollback')).toEqual({ ReserveStock: 'Rollback' });
+    expect(undoing('Step', 'Rollback', [['Step', 'Rollback']])).toEqual({ Step: 'Rollback' });
   });
 });
 
@@ -117,11 +115,11 @@ describe.runIf(isThere)('public workflow files', () => {
       .findings.filter(({ kind }) => kind === 'half done')
       .map(({ story }) => story);
 
-  test('the order saga keeps the money when reserving stock times out', () => {
+  test('the order saga keeps the money when reserving stock fails with an error that it does not name', () => {
     expect(halfDone('public/01-order-saga.asl.yaml')).toContainEqual([
       'ProcessOrder succeeds',
       'ProcessPayment succeeds',
-      'ReserveInventory does not answer within 10 s',
+      'ReserveInventory fails',
     ]);
   });
 
@@ -140,6 +138,7 @@ describe.runIf(isThere)('public workflow files', () => {
     const hidden = findings.filter(({ kind }) => kind === 'hidden');
     expect(hidden.map(({ states, story }) => [states, story.at(-1)])).toEqual([
       [['Publisher'], 'CleanUpOnError succeeds'],
+      [['Branching'], 'CleanUpOnError succeeds'],
     ]);
   });
 

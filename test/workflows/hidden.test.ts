@@ -99,7 +99,7 @@ describe('is found, and the execution is as the finding says', () => {
       machine({ Charge: task(charge, { End: true, ...caught('Tell') }), Tell }),
     );
     expect(finding?.what).toBe(
-      'if Charge fails, the execution still ends as succeeded, and its output does not tell of the error; only Tell tells of it',
+      'if Charge fails, the execution still succeeds, and its output does not show the error; only Tell reports it',
     );
   });
 });

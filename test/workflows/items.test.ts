@@ -35,19 +35,19 @@ const orders = (more: object) =>
   );
 
 const leftByItems = (more: object) =>
-  workflowFindings(orders(more)).findings.filter(({ what }) => what.includes('with two items'));
+  workflowFindings(orders(more)).findings.filter(({ what }) => what.includes('another item'));
 
 test('the story says which item did what', () => {
-  expect(leftByItems({})).toEqual([
+  expect(leftByItems({})).toMatchObject([
     {
-      kind: 'half done',
-      states: ['ChargeCard'],
-      what: 'the workflow fails, and with two items this stays done: ChargeCard (RefundCard would undo it)',
+      rule: 'missing-compensation',
+      states: ['Orders', 'ChargeCard'],
+      what: 'if another item of Orders fails, the workflow fails without compensating ChargeCard (RefundCard does not run)',
       story: [
         'ChargeCard of item 1 succeeds',
         'ChargeCard of item 2 fails',
         'RefundCard of item 2 succeeds',
-        'Refunded of item 2 ends the workflow',
+        'Refunded of item 2 ends its branch',
       ],
       path: expect.arrayContaining(['ChargeCard', 'Refunded']),
     },
@@ -60,7 +60,6 @@ test('items that follow each other are done before the next begins', () => {
   expect(story.slice(0, begins)).toEqual([
     'ChargeCard of item 1 succeeds',
     'Ship of item 1 succeeds',
-    'Orders of item 1 is complete',
   ]);
 });
 
@@ -83,7 +82,11 @@ test('a task behind the Map undoes what all items have done', () => {
   const told = (undo: ReadonlyMap<string, string>) =>
     workflowFindings(definition, { undoing: undo }).findings.map(({ story }) => story);
   expect(told(undoing)).toEqual([
-    ['ChargeCard of item 1 succeeds', 'ChargeCard of item 2 fails', 'RefundAll fails'],
+    [
+      'ChargeCard of item 1 succeeds',
+      'ChargeCard of item 2 fails',
+      'RefundAll fails, also on its 3 retries',
+    ],
   ]);
 });
 

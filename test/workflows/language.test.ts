@@ -283,7 +283,7 @@ describe('findings', () => {
         Ship: { Type: 'Succeed' },
         RefundCard: task(),
       }),
-    ).findings.flatMap(({ kind, story }) => (kind === 'half done' ? [story.at(-1)] : []));
+    ).findings.flatMap(({ kind, story }) => (kind === 'uncaught' ? [story.at(-1)] : []));
 
   test('a Choice without a Default can fail, unless its rules leave nothing over', () => {
     expect(lastSteps(rule({ StringEquals: 'a' }))).toEqual(['no rule of Kind holds']);

@@ -34,7 +34,7 @@ describe('the questions of States Language', () => {
   test('an event that never comes, with and without a limit', () => {
     const listen = (more: string) =>
       `do:\n  - answer: { listen: { to: { one: { with: { type: a } } } }${more} }`;
-    expect(told(listen(''))).toEqual(['waits: answer (answer gets no answer)']);
+    expect(told(listen(''))).toEqual(['waits: answer (answer gets no response)']);
     expect(told(listen(', timeout: { after: PT1H }'))).toEqual([]);
     expect(read(listen(', timeout: { after: { hours: 1 } }')).States.answer?.TimeoutSeconds).toBe(
       3600,
@@ -50,9 +50,10 @@ describe('the questions of States Language', () => {
         `      catch: { ${errors}do: [{ releaseStock: { call: http } }, { sorry: { raise: { error: { status: 400 } } } }] }`,
       ].join('\n');
     const last = (text: string) => told(text).filter((one) => one.startsWith('half done'));
-    expect(last(tried(''))).toEqual(['half done: reserveStock (releaseStock fails)']);
+    expect(last(tried(''))).toEqual(['half done: releaseStock, reserveStock (releaseStock fails)']);
     expect(last(tried('errors: { with: { status: 503 } }, '))).toEqual([
-      'half done: reserveStock (chargeCard fails)',
+      'half done: chargeCard, reserveStock (chargeCard fails)',
+      'half done: releaseStock, reserveStock (releaseStock fails)',
     ]);
   });
 

@@ -12,7 +12,7 @@ import {
 } from '../../index.ts';
 import { suggestion } from '../../model/data/errors.ts';
 import type { MachineDefinition } from '../../workflows/index.ts';
-import { tasksOf } from '../../workflows/system/engine.ts';
+import { graphOf, tasksIn } from '../../workflows/semantics/graph.ts';
 import { readText } from '../files/files.ts';
 
 const workflowFile = /\.(json|ya?ml|asl|bpmn2?|xml|template|tftpl|tpl|tf|tfstate)(#[^/\\]*)?$/i;
@@ -61,7 +61,7 @@ export function undoingFrom(
   workflow: MachineDefinition,
   undo: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, string> {
-  const names = tasksOf(workflow).map(([name]) => name);
+  const names = tasksIn(graphOf(workflow)).map(({ name }) => name);
   for (const name of Object.entries(undo).flat())
     if (!names.includes(name))
       throw new UserMistake(`--undo: there is no task "${name}"${suggestion(name, names)}`);

@@ -12,7 +12,7 @@ import {
 import { type WorkflowResults, worstFirst } from '../../studies/workflows/workflow-summary.ts';
 import { longestTime, type WorkflowAnswer, type WorkflowQuestion } from '../../workflows/index.ts';
 import { workflowRules } from '../../workflows/rules/rules.ts';
-import { tasksOf } from '../../workflows/system/engine.ts';
+import { graphOf, tasksIn } from '../../workflows/semantics/graph.ts';
 import { isCompositionFile } from '../arguments/composition-argument.ts';
 import { undoingFrom } from '../arguments/workflow-argument.ts';
 import { commandOf, type WorkflowArguments } from '../arguments/workflow-options.ts';
@@ -182,7 +182,7 @@ function unusedEntries(
 ): readonly string[] {
   const tasks = new Set(
     workflows.flatMap(({ definition }) =>
-      definition ? tasksOf(definition).map(([name]) => name) : [],
+      definition ? tasksIn(graphOf(definition)).map(({ name }) => name) : [],
     ),
   );
   const names = new Set([...[...config.compensations].flat(2), ...(config.idempotent ?? [])]);

@@ -40,7 +40,7 @@ export interface Instance {
   placeOf(address: Address): Place;
 }
 
-const name = /^[A-Za-z0-9_.:-]+$/;
+const name = /^[\p{L}\p{M}\p{N}_.:-]+$/u;
 
 /**
  * Fills in the parameters and builds the nodes. Throws a {@link UserMistake} for a wrong parameter, a

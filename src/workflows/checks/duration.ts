@@ -1,10 +1,15 @@
 /** The longest time that a workflow can take. */
-import type { JsonObject } from '../data/json.ts';
-import { type MachineDefinition, partsOf, type StateDefinition } from '../definition/types.ts';
-import { attemptsOf, retryDelayMs } from '../execution/errors.ts';
-import { resourceOf } from '../execution/services.ts';
-import { waitsOutside } from './model.ts';
-import { nextOf } from './undo.ts';
+import type { MachineDefinition } from '../definition/types.ts';
+import { postorder } from '../semantics/cycles.ts';
+import { backoffSeconds } from '../semantics/errors.ts';
+import {
+  type Graph,
+  graphOf,
+  type Machine,
+  type Node,
+  nodeOf,
+  targetsOf,
+} from '../semantics/graph.ts';
 
 export interface Longest {
   readonly seconds: number;
@@ -12,78 +17,76 @@ export interface Longest {
   readonly unlimited?: string;
 }
 
-/** A Lambda function is ended by its service after 15 minutes. */
+/** Lambda ends a function after 15 minutes. */
 const functionSeconds = 900;
 
-export function longestTime(machine: MachineDefinition): Longest {
-  const limit = machine.TimeoutSeconds;
-  if (typeof limit === 'number') return { seconds: Math.min(limit, longest(machine).seconds) };
-  return longest(machine);
+export function longestTime(definition: MachineDefinition): Longest {
+  const graph = graphOf(definition);
+  const longest = machineTime(graph, graph);
+  const limit = graph.deadline?.seconds;
+  return limit === undefined ? longest : { seconds: Math.min(limit, longest.seconds) };
 }
 
-function longest(machine: MachineDefinition): Longest {
-  const known = new Map<string, Longest>();
-  const active = new Set<string>();
-  const from = (name: string): Longest => {
-    if (active.has(name)) return endless(`the workflow can return to ${name} without end`);
-    const before = known.get(name);
-    if (before !== undefined) return before;
-    active.add(name);
-    const state = machine.States[name] as StateDefinition;
-    const handlers = (state.Catch ?? []) as readonly JsonObject[];
-    const ways = [...nextOf(state), ...handlers.map(({ Next }) => String(Next))].map(from);
-    active.delete(name);
-    const own = stateTime(name, state);
-    const after = ways.reduce((most, way) => (way.seconds > most.seconds ? way : most), {
-      seconds: 0,
-    });
-    const unlimited = own.unlimited ?? (after as Longest).unlimited;
-    const total = {
-      seconds: own.seconds + after.seconds,
-      ...(unlimited !== undefined && { unlimited }),
-    };
-    known.set(name, total);
-    return total;
-  };
-  return from(machine.StartAt);
+const unlimited = (why: string): Longest => ({ seconds: Number.POSITIVE_INFINITY, unlimited: why });
+
+const longestOf = (times: readonly Longest[]): Longest =>
+  times.reduce((a, b) => (b.seconds > a.seconds ? b : a), { seconds: 0 });
+
+function machineTime(graph: Graph, { start }: Machine): Longest {
+  const times = new Map<string, Longest>();
+  for (const name of postorder([start], (one) => targetsOf(nodeOf(graph, one)))) {
+    const node = nodeOf(graph, name);
+    const own = stateTime(graph, node);
+    const after = longestOf(
+      targetsOf(node).map(
+        (next) => times.get(next) ?? unlimited(`the workflow can return to ${next} without end`),
+      ),
+    );
+    const why = own.unlimited ?? after.unlimited;
+    times.set(name, why === undefined ? { seconds: own.seconds + after.seconds } : unlimited(why));
+  }
+  return times.get(start) as Longest;
 }
 
-const endless = (unlimited: string): Longest => ({ seconds: Number.POSITIVE_INFINITY, unlimited });
+/** After so many retries the delay is taken to stay the same. */
+const maxGrowingDelays = 1000;
 
-function stateTime(name: string, state: StateDefinition): Longest {
-  if (state.Type === 'Wait')
-    return typeof state.Seconds === 'number'
-      ? { seconds: state.Seconds }
-      : endless(`the time that ${name} waits is in the data`);
-  const once = onceTime(name, state);
-  if (once.unlimited !== undefined) return once;
-  const retriers = (state.Retry ?? []) as readonly JsonObject[];
-  let seconds = once.seconds;
-  for (const retrier of retriers) {
-    const attempts = attemptsOf(retrier);
-    for (let count = 0; count < Math.min(attempts, 1000); count++)
+function stateTime(graph: Graph, node: Node): Longest {
+  const attempt = attemptTime(graph, node);
+  if (attempt.unlimited !== undefined) return attempt;
+  let { seconds } = attempt;
+  for (const retrier of node.retriers) {
+    const growing = Math.min(retrier.maxAttempts, maxGrowingDelays);
+    for (let count = 0; count < growing; count++)
+      seconds += attempt.seconds + backoffSeconds(retrier, count);
+    if (retrier.maxAttempts > growing)
       seconds +=
-        once.seconds + retryDelayMs({ ...retrier, JitterStrategy: 'NONE' }, count, () => 1) / 1000;
+        (retrier.maxAttempts - growing) * (attempt.seconds + backoffSeconds(retrier, growing));
   }
-  return { seconds };
+  return Number.isFinite(seconds)
+    ? { seconds }
+    : unlimited(`the retries of ${node.name} back off without a limit`);
 }
 
-function onceTime(name: string, state: StateDefinition): Longest {
-  if (state.Type === 'Task') {
-    const limits = [state.TimeoutSeconds, state.HeartbeatSeconds];
-    const limit = limits.find((one) => typeof one === 'number');
-    if (typeof limit === 'number') return { seconds: limit };
-    if (limits.some((one) => one !== undefined))
-      return endless(`the time limit of ${name} is in the data`);
-    const { family, service } = resourceOf(String(state.Resource));
-    const isFunction = family === 'LambdaFunction' || service === 'lambda';
-    return isFunction && !waitsOutside(state)
-      ? { seconds: functionSeconds }
-      : endless(`${name} has no time limit`);
+/** A heartbeat is no limit: each one keeps the task alive. */
+function attemptTime(
+  graph: Graph,
+  { name, type, wait, timeout, resource, waitsForWorker, machines }: Node,
+): Longest {
+  const limit = wait ?? timeout;
+  if (limit?.seconds !== undefined) return { seconds: limit.seconds };
+  if (wait !== undefined) return unlimited(`the time that ${name} waits is in the data`);
+  if (type === 'Task') {
+    if ((resource?.kind === 'function' || resource?.service === 'lambda') && !waitsForWorker)
+      return { seconds: functionSeconds };
+    return unlimited(
+      timeout === undefined
+        ? `${name} has no time limit`
+        : `the time limit of ${name} is in the data`,
+    );
   }
-  const parts = partsOf(state).map(longest);
-  const most = parts.reduce((a, b) => (b.seconds > a.seconds ? b : a), { seconds: 0 } as Longest);
-  if (state.Type === 'Map' && most.seconds > 0)
-    return endless(`${name} takes longer with each item`);
-  return most;
+  const longest = longestOf(machines.map((machine) => machineTime(graph, machine)));
+  return type === 'Map' && longest.seconds > 0
+    ? unlimited(`${name} takes longer with each item`)
+    : longest;
 }

@@ -1,36 +1,37 @@
-/** What is wrong with a workflow: each finding with its shortest story. */
-
-import { check } from '../../checker/check.ts';
+/** The findings of a definition in Amazon States Language, each with a counterexample and a fix. */
+import { type Coverage, severities } from '../../findings/finding.ts';
 import { validateOptions } from '../../model/data/fields.ts';
-import type { JsonObject } from '../data/json.ts';
+import { AbstractMachine } from '../analysis/abstract.ts';
+import { explore } from '../analysis/explore.ts';
+import type { Edge } from '../analysis/paths.ts';
+import type { MachineDefinition } from '../definition/types.ts';
+import { executeUpTo } from '../execution/execution.ts';
+import { mockedServices } from '../execution/mocks.ts';
+import type { Finding, WorkflowAnswer, WorkflowQuestion } from '../rules/finding.ts';
+import { graphOf, type Node, tasksIn } from '../semantics/graph.ts';
+import { CompensationRule } from './compensation.ts';
+import { type Candidate, listed, namesOf, type RuleContext } from './context.ts';
+import { duplicateEffects } from './duplicates.ts';
+import { isIdempotent } from './effects.ts';
 import {
-  isDistributed,
-  type MachineDefinition,
-  partsOf,
-  type StateDefinition,
-} from '../definition/types.ts';
-import { matches, names } from '../execution/errors.ts';
-import {
-  type Finding,
-  findingOf,
-  type WorkflowAnswer,
-  type WorkflowQuestion,
-} from '../rules/finding.ts';
-import { nameInFile, needsTwoItems, withItems } from './items.ts';
-import {
-  exceededThreshold,
-  type Hidden,
-  type ModelOptions,
-  mayMatchNothing,
-  type Place,
-  toleratesFailures,
-  type WorkflowState,
-  waitsOutside,
-  workflowModel,
-} from './model.ts';
-import { type Undoing, undoingOf, waysOf } from './undo.ts';
+  missingCatches,
+  missingDefaults,
+  overlongWaits,
+  unboundedWaits,
+  uncaughtTimeouts,
+  unreachableStates,
+} from './handlers.ts';
+import { loopFindings } from './loops.ts';
+import { missingFields } from './missing-fields.ts';
+import { swallowedErrors } from './swallowed.ts';
+import { compensationsOf, normalStates } from './undo.ts';
+import { witnessOf } from './witness.ts';
 
-/** Looks at every way that the workflow can take with services that succeed, fail, time out or never answer. */
+const progressInterval = 5000;
+/** Each counterexample costs a search of the graph. Their number times its size stays below this. */
+const witnessBudget = 200_000;
+
+/** Follows every path on which tasks succeed, fail, time out or never respond. */
 export function workflowFindings(
   definition: MachineDefinition,
   options: WorkflowQuestion = {},
@@ -43,248 +44,147 @@ export function workflowFindings(
     onProgress: true,
     signal: true,
   });
-  const { undoing: given, maxStates = 200_000 } = options;
-  const undoing = undoingOf(definition, given);
-  const { found, ...looked } = searched(definition, undoing, maxStates, { undoingFails: true });
-  let { distinct, isComplete } = looked;
-  // What two items leave, first where all that undoes something succeeds: such a story says more.
-  for (const undoingFails of needsTwoItems(definition, undoing) ? [false, true] : []) {
-    const two = searched(withItems(definition, 2), undoing, maxStates - distinct, { undoingFails });
-    for (const finding of two.found) {
-      const isKnown = found.some(
-        (one) => isSame(one, finding) && (undoingFails || !isUndone(one, undoing)),
-      );
-      if (finding.kind !== 'half done' || isKnown) continue;
-      const what = `the workflow fails, and with two items this stays done: ${undoneWords(finding.states, undoing)}`;
-      found.push({ ...finding, what });
-    }
-    distinct += two.distinct;
-    isComplete &&= two.isComplete;
-  }
-  return {
-    findings: [...(definition.Findings ?? []), ...found, ...definitionFindings(definition)],
-    undoing,
-    distinct,
-    isComplete,
-    checked: ['waits without a timeout', ...(undoing.size > 0 ? ['missing compensation'] : [])],
-    notChecked: undoing.size > 0 ? [] : ['compensation (no pair of tasks was recognised)'],
-  };
-}
-
-/** Whether its story has tried to undo what stays done. */
-const isUndone = ({ states, path = [] }: Finding, undoing: Undoing): boolean =>
-  states.some((task) => path.includes(undoing.get(task) as string));
-
-const undoneWords = (tasks: readonly string[], undoing: Undoing): string =>
-  tasks.map((task) => `${task} (${undoing.get(task)} would undo it)`).join(', ');
-
-type About = Pick<Finding, 'kind' | 'states'>;
-
-const isSame = (one: About, other: About): boolean =>
-  one.kind === other.kind && one.states.join() === other.states.join();
-
-function searched(
-  definition: MachineDefinition,
-  undoing: Undoing,
-  maxStates: number,
-  options: ModelOptions,
-) {
-  const model = workflowModel(definition, undoing, options);
-  if (maxStates <= 0) return { found: [], distinct: 0, isComplete: false };
-  const result = check(model, { maxStates, counterexamples: 50, stopAtViolation: false });
-  const found: Finding[] = [];
-  for (const property of result.properties) {
-    const paths = (property.counterexamples ??
-      (property.counterexample === undefined ? [] : [property.counterexample])) as readonly Path[];
-    for (const path of paths) {
-      const finding = findingOfPath(property.name, path, undoing);
-      if (!found.some((one) => isSame(one, finding))) found.push(finding);
-    }
-  }
-  return { found, distinct: result.distinct, isComplete: result.complete };
-}
-
-interface Path {
-  readonly initial: WorkflowState;
-  readonly steps: readonly { readonly label: string; readonly state: WorkflowState }[];
-}
-
-function findingOfPath(property: string, { initial, steps }: Path, undoing: Undoing): Finding {
-  const story = steps.map(({ label }) => label);
-  const path = [initial, ...steps.map(({ state }) => state)].flatMap(({ place }) =>
-    placesIn(place).map(nameInFile),
-  );
-  const last = steps.at(-1)?.state as WorkflowState;
-  const [, waiting = ''] = /^(.*) gets no answer$/.exec(story.at(-1) ?? '') ?? [];
-  if (property === 'it never waits forever')
-    return findingOf('unbounded-wait', {
-      states: [waiting],
-      what: `${waiting} waits forever if its answer is lost: neither it nor the workflow has a time limit`,
-      story,
-      path,
-    });
-  const { hidden } = last;
-  if (hidden !== undefined) {
-    const places = [initial, ...steps.slice(0, -1).map(({ state }) => state)].map(
-      ({ place }) => place,
-    );
-    const failed = failedBefore(hidden.end, places);
-    return findingOf('swallowed-error', {
-      states: [failed],
-      what: hiddenWords(failed, hidden),
-      story,
-      path,
-    });
-  }
-  const done = [...new Set(last.done.map(nameInFile))];
-  return findingOf('missing-compensation', {
-    states: done,
-    what: `the workflow fails, and this stays done: ${undoneWords(done, undoing)}`,
-    story,
-    path,
+  const { maxStates = 200_000, onProgress, signal } = options;
+  const graph = graphOf(definition);
+  const machine = new AbstractMachine(graph);
+  const translated = definition.Findings ?? [];
+  let reported = 0;
+  const paths = explore(machine, (states) => {
+    if (states - reported < progressInterval) return states <= maxStates;
+    reported = states;
+    onProgress?.({ states, findings: translated });
+    return states <= maxStates && signal?.aborted !== true;
   });
-}
-
-/** The state whose error was caught, on a way that has come to the last state of its machine. */
-function failedBefore(end: string, places: readonly (Place | null)[]): string {
-  const way = indicesOf(end, places.at(-1) ?? null) as readonly number[];
-  const states = places.map((place) => at(place, way));
-  const caught = states.findLastIndex((place) => place?.caught === undefined);
-  return (states[caught] as Place).state;
-}
-
-/** Which branches lead to a state. */
-function indicesOf(name: string, place: Place | null): readonly number[] | undefined {
-  if (place === null || place.state === name) return place === null ? undefined : [];
-  for (const [index, inner] of place.inner.entries()) {
-    const found = indicesOf(name, inner);
-    if (found !== undefined) return [index, ...found];
-  }
-  return undefined;
-}
-
-const at = (place: Place | null | undefined, way: readonly number[]): Place | null | undefined =>
-  way.reduce<Place | null | undefined>((inner, index) => inner?.inner[index], place);
-
-function hiddenWords(state: string, { reporter, within }: Hidden): string {
-  if (within !== undefined)
-    return `if ${state} fails, ${within} goes on as if it had succeeded, and nothing tells of the error`;
-  const reported = reporter === undefined ? '' : `; only ${reporter} tells of it`;
-  return `if ${state} fails, the execution still ends as succeeded, and its output does not tell of the error${reported}`;
-}
-
-function placesIn(place: Place | null): readonly string[] {
-  return place === null ? [] : [place.state, ...place.inner.flatMap(placesIn)];
-}
-
-/** What can be read off the definition without taking a step. */
-function definitionFindings(machine: MachineDefinition, isTolerated = false): readonly Finding[] {
-  const reached = reachedFrom(machine);
-  const findings: Finding[] = Object.keys(machine.States)
-    .filter((name) => !reached.has(name))
-    .map((name) =>
-      findingOf('unreachable', {
-        states: [name],
-        what: `${name} is never reached: no state leads to it`,
-        story: [],
-      }),
-    );
-  if (machine.TimeoutSeconds === undefined)
-    for (const loop of loopsOf(machine))
-      findings.push(
-        findingOf('unbounded-loop', {
-          states: loop,
-          what: `${loop.join(', ')} ${loop.length > 1 ? 'repeat' : 'repeats'} as long as the data say so, and the workflow has no time limit`,
-          story: [],
-        }),
-      );
-  for (const [name, state] of Object.entries(machine.States)) {
-    if (state.Type === 'Task' && mayHappenTwice(state))
-      findings.push(
-        findingOf('duplicate-effect', {
-          states: [name],
-          what: `${name} can have its effect twice: it is tried again after a time-out, when its first attempt may have worked`,
-          story: [],
-        }),
-      );
-    if (mayMatchNothing(state) && !isTolerated)
-      findings.push(
-        findingOf('missing-default', {
-          states: [name],
-          what: `${name} has no Default: if none of its rules holds, it ends the workflow with States.Runtime, which no Catcher takes`,
-          story: [],
-        }),
-      );
-    // An iteration that is an execution of its own ends alone.
-    const isAlone = isDistributed(state);
-    const isCaught = toleratesFailures(state) || isCaughtHere(state, exceededThreshold);
-    for (const part of partsOf(state))
-      findings.push(...definitionFindings(part, isAlone ? isCaught : isTolerated));
-  }
-  const gaps = Object.entries(machine.States).flatMap(([name, state]) =>
-    uncaughtTimeout(state) ? [name] : [],
-  );
-  if (gaps.length > 0)
-    findings.push(
-      findingOf('uncaught-timeout', {
-        states: gaps,
-        what: `no Catcher takes a time-out (States.Timeout) of ${gaps.join(', ')}: it ends the workflow`,
-        story: [],
-      }),
-    );
-  return findings;
-}
-
-const handlersOf = (state: StateDefinition, field: 'Retry' | 'Catch'): readonly JsonObject[] =>
-  (state[field] ?? []) as readonly JsonObject[];
-
-function mayHappenTwice(state: StateDefinition): boolean {
-  if (state.TimeoutSeconds === undefined || waitsOutside(state)) return false;
-  const retrier = handlersOf(state, 'Retry').find((one) =>
-    names(one).some((name) => matches(name, 'States.Timeout')),
-  );
-  return retrier !== undefined && retrier.MaxAttempts !== 0;
-}
-
-const isCaughtHere = (state: StateDefinition, error: string): boolean =>
-  handlersOf(state, 'Catch').some((one) => names(one).some((name) => matches(name, error)));
-
-function uncaughtTimeout(state: StateDefinition): boolean {
-  if (handlersOf(state, 'Catch').length === 0 || state.TimeoutSeconds === undefined) return false;
-  return !isCaughtHere(state, 'States.Timeout');
-}
-
-function reachedFrom(machine: MachineDefinition): ReadonlySet<string> {
-  const reached = new Set([machine.StartAt]);
-  for (const name of reached)
-    for (const next of waysOf(machine.States[name] as StateDefinition)) reached.add(next);
-  return reached;
-}
-
-/** Sets of states that lead to each other (Tarjan's strongly connected components). */
-function loopsOf(machine: MachineDefinition): readonly (readonly string[])[] {
-  const order = new Map<string, number>();
-  const low = new Map<string, number>();
-  const stack: string[] = [];
-  const loops: string[][] = [];
-  const visit = (name: string): number => {
-    const own = order.size;
-    order.set(name, own);
-    stack.push(name);
-    let least = own;
-    const ways = waysOf(machine.States[name] as StateDefinition);
-    for (const next of ways) {
-      if (!order.has(next)) least = Math.min(least, visit(next));
-      else if (stack.includes(next))
-        least = Math.min(least, low.get(next) ?? (order.get(next) as number));
-    }
-    low.set(name, least);
-    if (least === own) {
-      const members = stack.splice(stack.indexOf(name));
-      if (members.length > 1 || ways.includes(name)) loops.push(members);
-    }
-    return least;
+  const given = new Map(options.compensations);
+  for (const [task, undo] of options.undoing ?? [])
+    given.set(task, [undo, ...(given.get(task) ?? [])]);
+  const idempotent = new Set(options.idempotent);
+  const context: RuleContext = {
+    graph,
+    machine,
+    paths,
+    edges: paths.vertices.flatMap(({ out }) => out),
+    compensations: compensationsOf(graph, given),
+    normal: normalStates(graph),
+    isIdempotent: (task) => idempotent.has(task.name) || isIdempotent(task),
   };
-  visit(machine.StartAt);
-  return loops;
+  const candidates = candidatesOf(context);
+  const distinct = paths.vertices.length;
+  if (distinct >= progressInterval)
+    onProgress?.({
+      states: distinct,
+      findings: [...translated, ...candidates.map(({ finding }) => finding)],
+    });
+  const maxWitnesses = Math.max(3, Math.floor(witnessBudget / distinct));
+  const findings = candidates.map((candidate, index) =>
+    index < maxWitnesses ? withWitness(candidate, definition, machine) : candidate.finding,
+  );
+  return {
+    findings: [...translated, ...findings],
+    undoing: new Map(
+      [...context.compensations.of].map(([task, [undo]]) => [task.name, (undo as Node).name]),
+    ),
+    distinct,
+    isComplete: paths.isComplete,
+    ...coverageOf(context, candidates.length > maxWitnesses ? maxWitnesses : undefined),
+  };
+}
+
+/** The most severe first. */
+function candidatesOf(context: RuleContext): readonly Candidate[] {
+  const compensation = new CompensationRule(context);
+  const leftBy = (edge: Edge) => compensation.leftBy(edge);
+  const leaks = compensation.findings();
+  // A missing compensation says more than the other findings with the same cause.
+  const explained = new Set(
+    leaks
+      .filter(({ finding }) => finding.severity === 'error')
+      .map(({ finding }) => finding.states[0]),
+  );
+  const isNew = ({ finding }: Candidate): boolean => !explained.has(finding.states[0]);
+  const rank = ({ finding }: Candidate): number => severities.indexOf(finding.severity);
+  return [
+    ...unboundedWaits(context),
+    ...missingFields(context, leftBy),
+    ...leaks,
+    ...duplicateEffects(context),
+    ...overlongWaits(context).filter(isNew),
+    ...uncaughtTimeouts(context).filter(isNew),
+    ...missingCatches(context).filter(isNew),
+    ...swallowedErrors(context),
+    ...loopFindings(context),
+    ...unreachableStates(context),
+    ...missingDefaults(context, leftBy),
+  ].sort((a, b) => rank(a) - rank(b));
+}
+
+/** Mocks are only attached after the executor has shown the defect with them. */
+function withWitness(
+  { finding, witness, isShownBy }: Candidate,
+  definition: MachineDefinition,
+  machine: AbstractMachine,
+): Finding {
+  const edges = witness?.();
+  if (edges === undefined) return finding;
+  const { story, path, reproduction } = witnessOf(machine, edges);
+  const { mocks, input } = reproduction;
+  if (!machine.graph.hasData) return { ...finding, story, path };
+  const limit = 500 + 20 * edges.length;
+  const execution = executeUpTo(limit, definition, {
+    input,
+    services: mockedServices(mocks, 'mocks'),
+  });
+  const isCutOff = execution.events.length >= limit;
+  const isReproduced =
+    (!isCutOff || finding.rule === 'infinite-loop') && isShownBy?.(execution) === true;
+  return { ...finding, story, path, ...(isReproduced && { reproduction }) };
+}
+
+function coverageOf(
+  { graph, paths, compensations }: RuleContext,
+  witnesses: number | undefined,
+): Coverage {
+  const hasPairs = compensations.of.size > 0;
+  const hidden = namesOf(
+    tasksIn(graph).filter(
+      (task) =>
+        task.resource?.kind === 'unknown' &&
+        !task.waitsForWorker &&
+        !task.timeout &&
+        !task.heartbeat,
+    ),
+  );
+  const when = (condition: boolean, phrase: string) => (condition ? [phrase] : []);
+  return {
+    checked: [
+      'waits without a timeout',
+      ...when(hasPairs, 'missing compensation'),
+      'retries that repeat an effect',
+      'uncaught timeouts',
+      ...when(graph.hasData, 'fields that are certainly missing'),
+      ...when(graph.hasData, 'swallowed errors'),
+      'loops',
+      'unreachable states',
+    ],
+    notChecked: [
+      ...when(
+        !hasPairs,
+        'compensation (no pair of tasks was recognised; name one with --undo TASK=UNDO)',
+      ),
+      ...when(
+        hidden.length > 0 && graph.deadline === undefined,
+        `whether ${listed(hidden, 3)} can wait forever (unknown Resource)`,
+      ),
+      ...when(
+        hasPairs && graph.deadline !== undefined,
+        "the workflow's timeout during a slow task",
+      ),
+      ...when(
+        paths.widened.size > 0,
+        `the data at ${listed(namesOf(paths.widened), 3)} (too many shapes)`,
+      ),
+      ...when(witnesses !== undefined, `counterexamples after the first ${witnesses} findings`),
+      'errors that depend on the input or on results of tasks',
+    ],
+  };
 }

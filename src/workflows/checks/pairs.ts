@@ -1,71 +1,127 @@
-/** Tasks whose names say that one undoes the other: `AcquireLock` and `ReleaseLock`. */
+/** Tasks whose names say that one compensates the other: `AcquireLock` and `ReleaseLock`. */
 
-/** A verb, and those that undo it. */
-const opposites: Readonly<Record<string, readonly string[]>> = {
-  acquire: ['release', 'free'],
-  lock: ['unlock', 'release'],
-  reserve: ['release', 'cancel', 'unreserve'],
-  book: ['cancel', 'unbook'],
-  charge: ['refund'],
-  pay: ['refund'],
-  debit: ['credit', 'refund'],
-  create: ['delete', 'remove', 'destroy'],
-  add: ['remove', 'delete'],
-  open: ['close'],
-  start: ['stop', 'terminate'],
-  enable: ['disable'],
-  attach: ['detach'],
-  allocate: ['release', 'deallocate'],
-};
+/** A verb, and those that reverse it. */
+const opposites: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    acquire: ['release', 'free'],
+    lock: ['unlock', 'release'],
+    reserve: ['release', 'cancel', 'unreserve'],
+    hold: ['release', 'cancel'],
+    book: ['cancel', 'unbook'],
+    charge: ['refund'],
+    pay: ['refund'],
+    debit: ['credit', 'refund'],
+    create: ['delete', 'remove', 'destroy', 'terminate', 'drop'],
+    provision: ['deprovision', 'delete', 'destroy', 'terminate'],
+    launch: ['terminate'],
+    add: ['remove', 'delete'],
+    open: ['close'],
+    start: ['stop', 'terminate'],
+    enable: ['disable'],
+    attach: ['detach'],
+    allocate: ['release', 'deallocate'],
+    register: ['deregister', 'unregister'],
+  }),
+);
 
-const undoingVerbs = new Set([
-  ...Object.values(opposites).flat(),
-  ...['undo', 'revert', 'reverse', 'void', 'compensate', 'rollback'],
+/** These reverse any task about the same thing. */
+const generalVerbs = [
+  'undo',
+  'revert',
+  'reverse',
+  'void',
+  'compensate',
+  'compensation',
+  'rollback',
+];
+const reversingVerbs = new Set([...[...opposites.values()].flat(), ...generalVerbs, 'cleanup']);
+
+const readingVerbs = new Set(
+  `check validate verify get list read fetch find describe query scan search lookup head detect poll retrieve is has`.split(
+    ' ',
+  ),
+);
+const passiveVerbs = new Set(['wait', 'await', 'confirm', 'notify', 'send', 'log']);
+const fillers = new Set([
+  'the',
+  'a',
+  'an',
+  'task',
+  'state',
+  'lambda',
+  'function',
+  'invoke',
+  'call',
 ]);
 
-/** Such a task changes nothing that could be undone. */
-const reading =
-  /^(check|validate|verify|get|list|read|fetch|find|describe|wait|await|confirm|notify|send|log)$/;
-
-/** Words of a name, whether it is written with spaces, hyphens or capitals. */
-function wordsOf(name: string): readonly string[] {
-  return (name.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+/g) ?? []).map((word) => word.toLowerCase());
+/** The words of a name, whether it is written with spaces, hyphens or capitals. */
+export function wordsOf(name: string): readonly string[] {
+  const joined = name.replace(
+    /(roll)[\W_]?(back)|(clean)[\W_]?(up)/gi,
+    (word) => ` ${word.replace(/[\W_]/, '').toLowerCase()} `,
+  );
+  return (joined.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|\p{Lo}+|\d+/gu) ?? [])
+    .map((word) => word.toLowerCase())
+    .filter((word, index) => !fillers.has(word) || (word === 'a' && index > 0));
 }
 
-/** Pairs of tasks about the same thing. */
-export function namedPairs(names: readonly string[]): ReadonlyMap<string, string> {
-  const pairs = new Map<string, string>();
-  for (const name of names) {
-    const [verb = '', ...thing] = wordsOf(name);
-    const undoing = opposites[verb];
-    if (undoing === undefined) continue;
-    const undo = names.find((other) => {
-      const [otherVerb = '', ...otherThing] = wordsOf(other);
-      const isSame =
-        thing.length === 0
-          ? otherThing.length === 0
-          : otherThing.slice(0, thing.length).join() === thing.join();
-      return undoing.includes(otherVerb) && isSame;
-    });
-    if (undo !== undefined) pairs.set(name, undo);
-  }
-  return new Map([...pairs, ...pairsByThing(names, pairs)]);
+export const isReadingVerb = (word: string | undefined): boolean => readingVerbs.has(word ?? '');
+
+export const reverses = (verb: string, other: string): boolean =>
+  opposites.get(other)?.includes(verb) === true;
+
+export interface Phrase {
+  readonly name: string;
+  readonly verb: string;
+  /** The other words, in the singular. */
+  readonly thing: readonly string[];
+  readonly isReversing: boolean;
 }
 
-/** `TakePayment` or `Payment` and `RefundPayment`: where the verb says little, the only other task about the thing. */
-function pairsByThing(names: readonly string[], known: ReadonlyMap<string, string>) {
-  const taken = new Set(known.values());
-  const pairs = new Map<string, string>();
-  for (const undo of names) {
-    const [verb = '', ...thing] = wordsOf(undo);
-    if (!undoingVerbs.has(verb) || thing.length === 0 || taken.has(undo)) continue;
-    const [only, ...others] = names.filter((name) => {
-      const words = wordsOf(name);
-      const [first = ''] = words;
-      const isAbout = [words, words.slice(1)].some((one) => one.join() === thing.join());
-      return isAbout && !undoingVerbs.has(first) && !reading.test(first);
-    });
-    if (only !== undefined && others.length === 0 && !known.has(only)) pairs.set(only, undo);
+/** The verb is the first word, or else a known one at the end: `FlightCancel`. */
+export function phraseOf(name: string): Phrase {
+  const words = wordsOf(name);
+  const [first = ''] = words;
+  const isKnown = (word: string): boolean => opposites.has(word) || reversingVerbs.has(word);
+  const isFirst = isKnown(first) || readingVerbs.has(first) || passiveVerbs.has(first);
+  const verb = isFirst ? first : (words.find((word) => reversingVerbs.has(word)) ?? first);
+  const thing = words.toSpliced(words.indexOf(verb), 1).map(singular);
+  return { name, verb, thing, isReversing: reversingVerbs.has(verb) };
+}
+
+const singular = (word: string): string => word.replace(/(?<=\w\w[^su])s$/, '');
+
+const includesAll = (all: readonly string[], some: readonly string[]): boolean =>
+  some.length > 0 && some.every((word) => all.includes(word));
+
+/** For each task, the tasks that compensate it by their names. */
+export function namedCompensations(names: readonly string[]): Map<string, string[]> {
+  const phrases = names.map(phraseOf);
+  const forward = phrases.filter(
+    ({ verb, isReversing }) => !isReversing && !readingVerbs.has(verb) && !passiveVerbs.has(verb),
+  );
+  const byThing = new Map<string, Phrase[]>();
+  for (const one of forward)
+    for (const key of [one.thing.join(), [singular(one.verb), ...one.thing].join()])
+      byThing.set(key, [...(byThing.get(key) ?? []), one]);
+  const pairs = new Map<string, string[]>();
+  for (const { name, verb, thing } of phrases.filter(({ isReversing }) => isReversing)) {
+    const isOpposite = (one: Phrase): boolean => reverses(verb, one.verb);
+    const same = byThing.get(thing.join()) ?? [];
+    let tasks = same.filter(isOpposite);
+    // `TakePayment` and `RefundPayment`: where the verb says little, the only task about the same thing.
+    const isGeneral = generalVerbs.includes(verb) || /^(refund|cancel|release)$/.test(verb);
+    if (tasks.length === 0 && same.length === 1 && thing.length > 0 && isGeneral) tasks = same;
+    if (tasks.length === 0)
+      tasks = forward.filter(
+        (one) =>
+          isOpposite(one) && (includesAll(thing, one.thing) || includesAll(one.thing, thing)),
+      );
+    for (const task of tasks) pairs.set(task.name, [...(pairs.get(task.name) ?? []), name]);
   }
   return pairs;
 }
+
+/** The first compensation of each task. */
+export const namedPairs = (names: readonly string[]): ReadonlyMap<string, string> =>
+  new Map([...namedCompensations(names)].map(([task, [first]]) => [task, first as string]));

@@ -1,100 +1,180 @@
-/** Which task undoes which: read off the ways that an error takes, or told by the user. */
-import type { JsonObject } from '../data/json.ts';
-import { type MachineDefinition, partsOf, type StateDefinition } from '../definition/types.ts';
-import { namedPairs } from './pairs.ts';
+/** Which tasks compensate which: by their API actions, their names and the Catchers, or as the user says. */
+import { reachableFrom } from '../semantics/cycles.ts';
+import {
+  type Graph,
+  lineage,
+  type Node,
+  nodeOf,
+  successorsOf,
+  targetsOf,
+  tasksIn,
+} from '../semantics/graph.ts';
+import { callOf, isCleanup, isNotification, isReadOnly, isReport, movesMoney } from './effects.ts';
+import { namedCompensations, phraseOf, reverses, wordsOf } from './pairs.ts';
 
-/** By the task that has an effect: the task that undoes it. */
+/** For each task that has one, its compensation. */
 export type Undoing = ReadonlyMap<string, string>;
 
-/** Tasks that tell somebody something have no effect that could be undone. */
-const tells = /:(sns|ses|sesv2|sqs|events|logs)(:|$)|notif|e-?mail|\bsms\b|alert|message|log\b/i;
-
-/** A compensation says so in its name; an error handler that only reports does not. */
-const undoes =
-  /cancel|refund|releas|undo|rollback|roll ?back|revert|compensat|delet|remov|restor|clean|credit|void|return|abort|stop|disabl|free|unlock/i;
-
-export const isUndoing = (name: string): boolean => undoes.test(name);
-
-export const isNotification = (name: string, state: StateDefinition): boolean =>
-  tells.test(String(state.Resource)) || tells.test(name);
-
-/** Which task undoes which, by the names, the Catchers, and what the user says. */
-export function undoingOf(definition: MachineDefinition, given: Undoing = new Map()): Undoing {
-  const pairs = new Map([...namedPairs(taskNames(definition)), ...given]);
-  return new Map([...pairs, ...inferredUndoing(definition, pairs), ...given]);
+export interface Compensations {
+  /** For each task, the tasks of which any one compensates it. */
+  readonly of: ReadonlyMap<Node, readonly Node[]>;
+  /** Tasks whose compensation is only a guess from the Catchers. */
+  readonly guessed: ReadonlySet<Node>;
 }
 
-function taskNames(machine: MachineDefinition): readonly string[] {
-  return Object.entries(machine.States).flatMap(([name, state]) =>
-    state.Type === 'Task' ? [name] : partsOf(state).flatMap(taskNames),
+/** The states that an execution without errors can reach. */
+export const normalStates = (graph: Graph): ReadonlySet<Node> =>
+  reachableFrom([nodeOf(graph, graph.start)], (node) => following(graph, node, successorsOf));
+
+export const reachableStates = (graph: Graph): ReadonlySet<Node> =>
+  reachableFrom([nodeOf(graph, graph.start)], (node) => following(graph, node, targetsOf));
+
+const following = (graph: Graph, node: Node, targets: (node: Node) => readonly string[]) =>
+  [...node.machines.map(({ start }) => start), ...targets(node)].map((name) => nodeOf(graph, name));
+
+/** Whether one of the goals can come after the state, also outside its branch. */
+export function leadsTo(
+  graph: Graph,
+  from: Node,
+  goals: readonly Node[],
+  targets: (node: Node) => readonly string[] = targetsOf,
+): boolean {
+  const reached = new Set(
+    lineage(from)
+      .flatMap(targets)
+      .map((name) => nodeOf(graph, name)),
   );
+  for (const node of reached) {
+    if (goals.includes(node)) return true;
+    for (const next of following(graph, node, targets)) reached.add(next);
+  }
+  return false;
 }
 
-/**
- * In a saga the Catcher of a later step leads to one more compensation than that of the step before. So each step is
- * undone by the first task behind its Catcher that no earlier step leads to. `named` are pairs that are known already.
- */
-function inferredUndoing(machine: MachineDefinition, named: Undoing): Undoing {
-  const taken = new Set(named.values());
-  const forward = successPath(machine);
-  const undoing = new Map<string, string>();
-  const known = new Set<string>();
-  for (const name of forward) {
-    const state = machine.States[name] as StateDefinition;
-    if (state.Type !== 'Task') continue;
-    const ways = listOf(state.Catch).map(({ Next }) => tasksBehind(machine, String(Next)));
-    const chain = ways.sort((a, b) => b.length - a.length)[0] ?? [];
-    const own = chain.find(
-      (one) =>
-        !known.has(one) &&
-        (!taken.has(one) || named.get(name) === one) &&
-        !forward.includes(one) &&
-        isUndoing(one) &&
-        !isNotification(one, machine.States[one] as StateDefinition),
+/** Names that are no tasks are ignored. What the user says about a task or a compensation replaces what is inferred. */
+export function compensationsOf(
+  graph: Graph,
+  given: ReadonlyMap<string, readonly string[]> = new Map(),
+): Compensations {
+  const tasks = tasksIn(graph);
+  const reachable = reachableStates(graph);
+  const normal = normalStates(graph);
+  const pairs = new Map<Node, Node[]>();
+  const used = new Set<Node>();
+  const add = (task: Node, undo: Node): void => {
+    if (pairs.get(task)?.includes(undo) !== true)
+      pairs.set(task, [...(pairs.get(task) ?? []), undo]);
+    used.add(undo);
+  };
+  const taskNamed = (name: string) =>
+    [graph.all.get(name)].filter((node) => node?.type === 'Task') as Node[];
+  for (const [name, undos] of given)
+    for (const task of taskNamed(name))
+      for (const undo of undos.flatMap(taskNamed)) add(task, undo);
+  const fixed = new Set([...pairs.keys(), ...used]);
+  const choices = [...graph.all.values()].filter(({ type }) => type === 'Choice').map(successorsOf);
+  /** `EnableRule` and `DisableRule` as two branches of one Choice. */
+  const areAlternatives = (a: Node, b: Node): boolean =>
+    a.next === b.next &&
+    choices.some((targets) => targets.includes(a.name) && targets.includes(b.name));
+  const infer = (task: Node, undo: Node): void => {
+    if (fixed.has(task) || fixed.has(undo) || isReadOnly(task) || concernsOther(undo)) return;
+    if (areAlternatives(task, undo)) return;
+    if (!reachable.has(undo) || leadsTo(graph, task, [undo])) add(task, undo);
+  };
+  for (const [name, undos] of namedCompensations(tasks.map((task) => task.name)))
+    for (const undo of undos) infer(nodeOf(graph, name), nodeOf(graph, undo));
+  const calls = tasks.filter((task) => callOf(task) !== undefined);
+  for (const undo of calls.filter((one) => !used.has(one)))
+    for (const task of calls) if (reversesCall(undo, task, !normal.has(undo))) infer(task, undo);
+
+  const guessed = new Set<Node>();
+  const unpaired = tasks.filter((one) => isCleanup(one) && !isNotification(one) && !used.has(one));
+  const forward = [...normal].filter(
+    (one) => one.type === 'Task' && !isCleanup(one) && !isReadOnly(one) && !isNotification(one),
+  );
+  for (const undo of unpaired.filter((one) => !normal.has(one) && !fixed.has(one))) {
+    const open = forward.filter((task) => !pairs.has(task) && !fixed.has(task));
+    const related = mostRelated(
+      undo,
+      forward.filter((task) => !fixed.has(task)),
+      graph,
     );
-    if (own !== undefined && !isNotification(name, state)) undoing.set(name, own);
-    for (const one of chain) known.add(one);
+    const task = related ?? open.find((one) => !isReport(one) && catchesInto(graph, one, undo));
+    if (task === undefined) continue;
+    if (related === undefined) guessed.add(task);
+    add(task, undo);
   }
-  return undoing;
+  // A general cleanup may reverse anything that comes before it.
+  for (const undo of unpaired.filter((one) => isGeneral(one) || !used.has(one)))
+    for (const task of pairs.keys())
+      if (
+        !fixed.has(task) &&
+        (isGeneral(undo) || guessed.has(task)) &&
+        leadsTo(graph, task, [undo])
+      )
+        add(task, undo);
+  const inOrder = tasks.flatMap((task) =>
+    pairs.has(task) ? [[task, pairs.get(task) as Node[]] as const] : [],
+  );
+  return { of: new Map(inOrder), guessed };
 }
 
-/** The states from the start if everything succeeds, by the first way out of each Choice. */
-function successPath(machine: MachineDefinition): readonly string[] {
-  const path: string[] = [];
-  const open = [machine.StartAt];
-  while (open.length > 0) {
-    const name = open.shift() as string;
-    if (path.includes(name)) continue;
-    path.push(name);
-    open.push(...nextOf(machine.States[name] as StateDefinition));
-  }
-  return path;
+/** `DeleteOldSnapshot` does not reverse the task that has made a new one. */
+const concernsOther = ({ name }: Node): boolean =>
+  wordsOf(name).some((word) =>
+    /^(old|older|oldest|previous|expired|stale|existing|original|source)$/.test(word),
+  );
+
+const isGeneral = ({ name }: Node): boolean =>
+  wordsOf(name).every((word) =>
+    /^(clean\w*|rollback|undo|revert|compensat\w*|teardown|on|after|and|error|fail\w*|success|all|everything|resources?|changes|transaction|\d+)$/.test(
+      word,
+    ),
+  );
+
+/** `createCluster` and `terminateCluster`. An item or an object is only reversed by an error handler. */
+function reversesCall(undo: Node, task: Node, isHandler: boolean): boolean {
+  const [one, other] = [callOf(undo), callOf(task)];
+  if (one === undefined || one.service !== other?.service) return false;
+  const [[verb = '', ...thing], [own = '', ...ownThing]] = [one.words, other.words];
+  if (thing.join() !== ownThing.join()) return false;
+  if (own === 'put') return verb === 'delete' && isHandler && targetOf(undo) === targetOf(task);
+  // A job that was awaited has ended by itself.
+  if (
+    own === 'start' &&
+    task.resource?.action?.includes('.') === true &&
+    thing[0] !== 'application'
+  )
+    return false;
+  return reverses(verb, own === 'run' ? 'launch' : own) || (verb === 'enable' && own === 'disable');
 }
 
-/** Where a state goes without an error. */
-export function nextOf(state: StateDefinition): readonly string[] {
-  const choices = listOf(state.Choices).map(({ Next }) => String(Next));
-  return [state.Next, state.Default]
-    .flatMap((one) => (typeof one === 'string' ? [one] : []))
-    .concat(choices);
+const targetOf = ({ definition }: Node): string | undefined =>
+  /"(TableName|Bucket|Name)(\.\$)?":"[^"]*"/.exec(
+    JSON.stringify(definition.Parameters ?? definition.Arguments ?? null),
+  )?.[0];
+
+/** The only task before a handler that shares the most words with it; a refund belongs to a payment. */
+function mostRelated(undo: Node, tasks: readonly Node[], graph: Graph): Node | undefined {
+  const { verb, thing } = phraseOf(undo.name);
+  const scores = tasks
+    .map((task) => {
+      const own = phraseOf(task.name);
+      const shared = thing.filter(
+        (word) => !/^\d+$/.test(word) && (own.thing.includes(word) || own.verb === word),
+      );
+      const isOpposite = reverses(verb, own.verb) || (verb === 'refund' && movesMoney(task));
+      return { task, score: shared.length + (isOpposite ? (verb === 'refund' ? 2 : 0.5) : 0) };
+    })
+    .filter(({ task, score }) => score > 0 && leadsTo(graph, task, [undo]))
+    .sort((a, b) => b.score - a.score);
+  const [best, second] = scores;
+  return best?.score === second?.score ? undefined : best?.task;
 }
 
-/** Where a state goes, with or without an error. */
-export const waysOf = (state: StateDefinition): readonly string[] => [
-  ...nextOf(state),
-  ...listOf(state.Catch).map(({ Next }) => String(Next)),
-];
-
-function tasksBehind(machine: MachineDefinition, from: string): readonly string[] {
-  const seen: string[] = [];
-  let name: string | undefined = from;
-  while (name !== undefined && !seen.includes(name)) {
-    seen.push(name);
-    name = nextOf(machine.States[name] as StateDefinition)[0];
-  }
-  return seen.filter((one) => machine.States[one]?.Type === 'Task');
-}
-
-function listOf(value: unknown): readonly JsonObject[] {
-  return Array.isArray(value) ? (value as JsonObject[]) : [];
-}
+const catchesInto = (graph: Graph, task: Node, undo: Node): boolean =>
+  reachableFrom(
+    task.catchers.map(({ next }) => nodeOf(graph, next)),
+    (node) => following(graph, node, successorsOf),
+  ).has(undo);

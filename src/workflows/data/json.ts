@@ -34,8 +34,6 @@ export class StateError extends Error {
   readonly error: string | undefined;
   readonly why: string | undefined;
   readonly location: string | undefined;
-  /** A time-out since no heartbeat came; the history calls both `States.Timeout`. */
-  isHeartbeat = false;
 
   constructor(
     kind: StateError['kind'],

@@ -87,8 +87,11 @@ function parse(path: string): Parsed {
     const match = step.exec(left);
     if (match === null) return { root, steps: undefined, rest: `$${normalised(rest)}` };
     const [whole, bare, single, double, index] = match;
-    const name = bare ?? single ?? double;
-    steps.push(index === undefined ? (name as string).replace(/\\(.)/g, '$1') : Number(index));
+    // Between single quotes, the service keeps a backslash before a double quote.
+    const name = (bare ?? single ?? double)?.replace(/\\(.)/g, (escaped, letter: string) =>
+      single !== undefined && letter === '"' ? escaped : letter,
+    );
+    steps.push(name ?? Number(index));
     left = left.slice(whole.length);
   }
   return { root, steps, rest: '' };

@@ -4,7 +4,10 @@
  */
 import { type Document, isScalar, type Node, visit } from 'yaml';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
+
 import { terraformDefinitions } from '../sources/terraform.ts';
+
+import { type References, referencesIn } from './references.ts';
 
 export interface Enclosed {
   readonly name: string;
@@ -12,6 +15,7 @@ export interface Enclosed {
   readonly definition?: Json;
   /** Where the template says that the definition is. */
   readonly elsewhere?: string;
+  readonly references?: References;
 }
 
 /** The state machines of such a file, by their names; undefined if the file is no such one. */
@@ -29,7 +33,16 @@ export function enclosedDefinitions(value: JsonObject): readonly Enclosed[] | un
         DefinitionS3Location: bucket,
       } = one.Properties;
       const definition = plain(object ?? text ?? null);
-      if (definition !== null) return [{ name, definition }];
+      if (definition !== null) {
+        const variables = [object ?? text].flatMap((one) =>
+          isObject(one) && Array.isArray(one['Fn::Sub']) ? [one['Fn::Sub'][1] as Json] : [],
+        );
+        const references = referencesIn(
+          resources,
+          plain(one.Properties.DefinitionSubstitutions ?? variables[0] ?? null),
+        );
+        return [{ name, definition, references }];
+      }
       const elsewhere = plain(file ?? bucket ?? null);
       const place = typeof elsewhere === 'string' ? elsewhere : JSON.stringify(elsewhere);
       return [{ name, elsewhere: place }];

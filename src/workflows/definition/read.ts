@@ -11,6 +11,7 @@ import { checkExpressions } from './expressions.ts';
 import { machineFields, numberFields, stateFields } from './fields.ts';
 import { badNumber, checkHandlers, checkLimits, objectsIn } from './handlers.ts';
 import { otherLanguage } from './languages.ts';
+import { withReferences } from './references.ts';
 import {
   type MachineDefinition,
   type StateDefinition,
@@ -77,11 +78,11 @@ function definitionsIn(text: string, file: string): Definitions {
   const enclosed = value.States === undefined ? enclosedDefinitions(value) : undefined;
   if (enclosed === undefined)
     return { inside: [{ name: undefined, machine: checked(value, file) }], elsewhere: [] };
-  const inside = enclosed.flatMap(({ name, definition }) => {
+  const inside = enclosed.flatMap(({ name, definition, references }) => {
     if (definition === undefined) return [];
     const place = `${file}#${name}`;
     const one = typeof definition === 'string' ? parsed(definition, place) : definition;
-    return [{ name, machine: checked(one, place) }];
+    return [{ name, machine: checked(references ? withReferences(one, references) : one, place) }];
   });
   const elsewhere = enclosed.filter(({ definition }) => definition === undefined);
   if (inside.length > 0) return { inside, elsewhere };
@@ -198,15 +199,23 @@ function refuseComments(text: string, file: string): void {
 
 /** JSON.parse keeps only the last of two states with the same name. */
 function refuseRepeatedKeys(text: string, file: string): void {
-  const lines = new LineCounter();
-  const { errors } = parseDocument(text, { lineCounter: lines, uniqueKeys: true });
-  const repeated = errors.find(({ code }) => code === 'DUPLICATE_KEY');
-  if (repeated === undefined) return;
-  const { line, col } = lines.linePos(repeated.pos[0]);
-  const key = /^"(?:[^"\\]|\\.)*"/.exec(text.slice(repeated.pos[0]))?.[0] ?? 'a key';
-  throw new UserMistake(
-    `${file}, line ${line}, column ${col}: ${key} is given twice; keep one of them`,
-  );
+  const objects: Set<string>[] = [];
+  for (const { 0: token, 1: key, 2: colon, index } of text.matchAll(
+    /("(?:[^"\\]+|\\.)*")(\s*:)?|[{}]/g,
+  )) {
+    if (token === '{') objects.push(new Set());
+    if (token === '}') objects.pop();
+    if (key === undefined || colon === undefined) continue;
+    const keys = objects.at(-1) as Set<string>;
+    const name = JSON.parse(key) as string;
+    if (keys.has(name)) {
+      const lines = text.slice(0, index).split('\n');
+      throw new UserMistake(
+        `${file}, line ${lines.length}, column ${(lines.at(-1) as string).length + 1}: ${key} is given twice; keep one of them`,
+      );
+    }
+    keys.add(name);
+  }
 }
 
 function checkMachine(machine: JsonObject, place: string, refuse: Refuse, around: Around): void {
@@ -224,7 +233,7 @@ function checkMachine(machine: JsonObject, place: string, refuse: Refuse, around
   const names = Object.keys(states);
   if (typeof start !== 'string') return refuse(at('StartAt'), 'the first state is missing');
   const target = (name: Json | undefined, where: string): void => {
-    if (typeof name !== 'string' || !names.includes(name))
+    if (typeof name !== 'string' || !Object.hasOwn(states, name))
       refuse(where, `there is no state ${JSON.stringify(name)}${suggestion(String(name), names)}`);
   };
   target(start, at('StartAt'));

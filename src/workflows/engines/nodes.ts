@@ -4,37 +4,31 @@ import { constant } from '../../model/data/distribution.ts';
 import type { Effect, Received } from '../../model/machine/effects.ts';
 import { defineProcess, type Node, type Process } from '../../model/machine/process.ts';
 import type { ProcessView } from '../../model/system/view.ts';
-import type { FlowContext } from '../../patterns/composition/flow.ts';
+import type { Directory } from '../../patterns/composition/rules.ts';
 import { withOrchestrator } from '../../patterns/orchestrators/central.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Services } from '../../patterns/services/services.ts';
-import { type MachineDefinition, partsOf } from '../definition/types.ts';
-import { type EngineParameters, tasksOf } from '../system/engine.ts';
-import { compositionOf } from './composition.ts';
-import { decisionService } from './decisions.ts';
-import { taskService } from './service.ts';
+import { type Graph, loopsOf } from '../semantics/graph.ts';
+import type { Driver } from '../system/driver.ts';
+import { type ServiceOptions, serviceOf } from '../system/service.ts';
+import { type FlowContext, flowOf } from './flow.ts';
+import { clock, clockService, decisionService, decisions } from './helpers.ts';
 
-const decisions = 'decisions';
 /** The name of the workflow within the orchestrator. */
 const workflow = 'execution';
 
 export function nodesUnder(
-  definition: MachineDefinition,
-  keys: ReadonlyMap<string, string>,
-  { errors, silence, meanMs, retries, known }: EngineParameters,
+  driver: Driver,
+  options: ServiceOptions,
 ): Readonly<Record<string, Process | Node>> {
-  const options = {
-    ...{ errors, silence, meanMs, knowsKeys: known === 'yes' },
-    isLimited: definition.TimeoutSeconds !== undefined,
-  };
-  const tasks = tasksOf(definition).map(([name, state]): [string, Process] => {
-    const key = keys.get(name) as string;
-    return [key, taskService(name, key, state, options)];
-  });
-  const decider = decisionService(definition);
-  const processes = [...tasks, ...(decider ? [[decisions, decider] as const] : [])];
-  const flows = { [workflow]: compositionOf(definition, { keys, decisions, retries }) };
-  // Tasks may take long: a call is made again only when the node that was asked has crashed.
+  const processes = driver.instances.all
+    .filter(({ node }) => node.type === 'Task')
+    .map((task): [string, Process] => [task.key, serviceOf(task, options)]);
+  const labels = [...driver.allDecisions().keys()];
+  if (labels.length > 0) processes.push([decisions, decisionService(labels)]);
+  if (driver.graph.deadline !== undefined) processes.push([clock, clockService()]);
+  const flows = { [workflow]: (directory: Directory) => flowOf(driver, directory) };
+  // Tasks may take long: a check only repeats a call when the node that received it has crashed.
   const suspects = (service: string) => [service];
   const all = withOrchestrator(registryOf(processes), flows, { again: constant(60_000), suspects });
   return { workflow: starter(all), ...all.nodes };
@@ -56,7 +50,7 @@ function registryOf(processes: readonly (readonly [string, Process])[]): Service
   };
 }
 
-/** Starts the execution, and waits for its end. It asks again, under the same key, when the engine was down. */
+/** Starts the execution, and waits for its end. It repeats the request with the same key while the engine is down. */
 function starter(services: Services<string>): Process {
   const machine = setup({
     types: {} as { events: Received<Reply | Failed>; emitted: Effect },
@@ -82,28 +76,19 @@ function starter(services: Services<string>): Process {
   }) as unknown as Process;
 }
 
-/** How often an execution comes to a state in a check, on an average over all states. */
-const mostVisits = 2;
+/** How often an execution enters a state in a check, on average. */
+const maxVisits = 2;
 
 /**
- * In a check the engine crashes, and not the tasks. A loop that only data end is not followed without end: each round of
- * it has calls of its own, so that no state of the system comes again.
+ * In a check the engine crashes, not the tasks. A loop is followed for some rounds only: each round has new keys, so that
+ * no state of the system repeats.
  */
-export function isWithin(
-  definition: MachineDefinition,
-  processes: readonly ProcessView[],
-): boolean {
-  const most = mostVisits * statesOf(definition);
-  return processes.every((one) => {
-    if (!one.address.startsWith('orchestrator')) return one.up;
-    if (!one.up || !/^orchestrator\/execution/.test(one.address)) return true;
-    const { rounds } = one.context as FlowContext;
-    return Object.values(rounds).every((count) => count <= most);
-  });
+export function boundaryOf(graph: Graph): (processes: readonly ProcessView[]) => boolean {
+  const limit = loopsOf(graph).length === 0 ? Number.POSITIVE_INFINITY : maxVisits * graph.all.size;
+  return (processes) =>
+    processes.every((one) => {
+      if (!/^orchestrator(\/|$)/.test(one.address)) return one.up;
+      if (!one.up || !one.address.startsWith(`orchestrator/${workflow}`)) return true;
+      return Object.values((one.context as FlowContext).rounds).every((count) => count <= limit);
+    });
 }
-
-const statesOf = ({ States: states }: MachineDefinition): number =>
-  Object.values(states).reduce(
-    (sum, state) => sum + partsOf(state).reduce((inner, part) => inner + statesOf(part), 1),
-    0,
-  );

@@ -1,5 +1,5 @@
 /** What a distributed Map does beside its iterations: it puts items into batches, and tolerates failures. */
-import { isObject, type Json, type JsonObject, StateError } from '../data/json.ts';
+import { isObject, type Json, type JsonObject } from '../data/json.ts';
 
 /** What an iteration begins with; `size` is the number of items in it. */
 export interface Input {
@@ -43,33 +43,10 @@ export function batchesOf(
   return batches;
 }
 
-/** Counts items that fail; throws the error of the Map when there are too many. */
-export class Tolerance {
-  readonly #total: number;
-  readonly #count: number;
-  readonly #percentage: number;
-  #failed = 0;
-
-  /** 0 is no limit, unless both are 0: then no item may fail. */
-  constructor(total: number, count: number, percentage: number) {
-    this.#total = total;
-    this.#count = count;
-    this.#percentage = percentage;
-  }
-
-  failed(items: number): void {
-    this.#failed += items;
-    const isGiven = this.#count > 0 || this.#percentage > 0;
-    const isWithinCount = this.#count === 0 || this.#failed <= this.#count;
-    const share = (100 * this.#failed) / this.#total;
-    const isWithinShare = this.#percentage === 0 || share <= this.#percentage;
-    if (isGiven && isWithinCount && isWithinShare) return;
-    throw new StateError(
-      'task',
-      'States.ExceedToleratedFailureThreshold',
-      'The specified tolerated failure threshold was exceeded',
-    );
-  }
+/** How many items may fail. A limit of 0 is no limit, unless both are 0: then no item may fail. */
+export function toleratedItems(total: number, count: number, percentage: number): number {
+  if (count === 0 && percentage === 0) return 0;
+  return Math.min(count || total, percentage === 0 ? total : (percentage * total) / 100);
 }
 
 /** Results that a ResultWriter only formats: with FLATTEN, those that are arrays are joined. */

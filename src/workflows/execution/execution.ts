@@ -3,13 +3,14 @@
 import seedrandom from 'seedrandom';
 import { validateOptions } from '../../model/data/fields.ts';
 import type { Chance } from '../data/intrinsics.ts';
-import { type Json, type JsonObject, runtimeError, type StateError } from '../data/json.ts';
+import type { Json, JsonObject } from '../data/json.ts';
 import type { MachineDefinition } from '../definition/types.ts';
-import { Fibers } from './fibers.ts';
+import { graphOf, yearSeconds } from '../semantics/graph.ts';
+import { Agenda } from './agenda.ts';
+import { errorDetails } from './errors.ts';
+import { Executor } from './executor.ts';
 import type { EventDetails, HistoryEvent } from './history.ts';
-import type { Scope } from './scope.ts';
 import type { Services } from './services.ts';
-import { runMachine } from './states.ts';
 import type { Surroundings } from './visit.ts';
 
 export interface ExecutionOptions {
@@ -33,9 +34,11 @@ export interface ExecutionResult {
 }
 
 /** The service ends an execution that has more events; so an endless loop ends here, too. */
-const mostEvents = 25_000;
+const maxEvents = 25_000;
 /** The iterations of a distributed Map have histories of their own there, and stand in this one here. */
-const mostWithDistributed = 1_000_000;
+const maxWithDistributed = 1_000_000;
+
+class HistoryFull extends Error {}
 
 /** The same definition, input, services and seed give the same events. */
 export function execute(definition: MachineDefinition, options: ExecutionOptions): ExecutionResult {
@@ -46,6 +49,15 @@ export function execute(definition: MachineDefinition, options: ExecutionOptions
     startMs: true,
     name: true,
   });
+  return executeUpTo(Number.POSITIVE_INFINITY, definition, options);
+}
+
+/** Fails the execution when its history has `eventLimit` events, as the service does at its own limit. */
+export function executeUpTo(
+  eventLimit: number,
+  definition: MachineDefinition,
+  options: ExecutionOptions,
+): ExecutionResult {
   const {
     input = {},
     services,
@@ -53,26 +65,26 @@ export function execute(definition: MachineDefinition, options: ExecutionOptions
     startMs = Date.UTC(2026, 0, 1),
     name = 'execution',
   } = options;
-  const fibers = new Fibers();
+  const graph = graphOf(definition);
+  const agenda = new Agenda();
   const events: HistoryEvent[] = [];
-  const most = /"Mode":"DISTRIBUTED"/.test(JSON.stringify(definition))
-    ? mostWithDistributed
-    : mostEvents;
+  const isDistributed = [...graph.all.values()].some((node) => node.isDistributed);
+  const limit = Math.min(eventLimit, isDistributed ? maxWithDistributed : maxEvents);
   const record = (type: string, details: EventDetails, previousEventId: number): number => {
-    if (events.length >= most - 1 && !type.startsWith('Execution'))
-      throw runtimeError(
-        `The execution reached the maximum number of history events (${mostEvents}).`,
-      );
+    if (events.length >= limit - 1 && !type.startsWith('Execution')) throw new HistoryFull();
     const id = events.length + 1;
-    events.push({ id, previousEventId, type, atMs: fibers.now, ...details });
+    events.push({ id, previousEventId, type, atMs: agenda.now, ...details });
     return id;
   };
-  const chance = chanceOf(seed, () => startMs + fibers.now);
   const counts = new Map<string, number>();
   const countOf = (what: string): number => counts.get(what) ?? 0;
   const around: Surroundings = {
-    ...{ services, chance, record, startMs, countOf },
-    now: () => fibers.now,
+    services,
+    chance: chanceOf(seed, () => startMs + agenda.now),
+    record,
+    startMs,
+    countOf,
+    now: () => agenda.now,
     execution: contextOf(name, input, startMs),
     count: (what) => {
       counts.set(what, countOf(what) + 1);
@@ -80,35 +92,46 @@ export function execute(definition: MachineDefinition, options: ExecutionOptions
     },
   };
   record('ExecutionStarted', { input }, 0);
-  const scope: Scope = {
-    variables: {},
-    outer: undefined,
-    item: undefined,
-    iterations: [],
-    language: definition.QueryLanguage,
-    last: 0,
-  };
-  const limit = definition.TimeoutSeconds;
-  const deadlineMs = typeof limit === 'number' ? limit * 1000 : Number.POSITIVE_INFINITY;
-  const result = fibers.run(runMachine(around, definition, input, scope), deadlineMs);
-  const ended = { events, durationMs: fibers.now };
-  if (result === undefined) return { status: 'WAITING', ...ended };
-  if (result === 'timeout') {
-    record('ExecutionTimedOut', { error: 'States.Timeout' }, 0);
-    return { status: 'TIMED_OUT', ...ended };
+  const executor = new Executor(graph, around, agenda, input);
+  const { deadline } = graph;
+  const deadlineMs = deadline && (deadline.seconds ?? yearSeconds) * 1000;
+  const end = runToEnd(executor, agenda, deadlineMs);
+  const { data: output, scope } = executor.main;
+  const ended = { events, durationMs: agenda.now };
+  switch (end?.status) {
+    case undefined:
+      return { status: 'WAITING', ...ended };
+    case 'TIMED_OUT':
+      record('ExecutionTimedOut', { error: 'States.Timeout' }, 0);
+      return { status: 'TIMED_OUT', ...ended };
+    case 'SUCCEEDED':
+      record('ExecutionSucceeded', { output }, scope.last);
+      return { status: 'SUCCEEDED', output, ...ended };
+    case 'FAILED': {
+      const details = errorDetails(end.failure ?? { error: undefined });
+      record('ExecutionFailed', details, scope.last);
+      return { status: 'FAILED', ...details, ...ended };
+    }
   }
-  if ('value' in result) {
-    const output = result.value as Json;
-    record('ExecutionSucceeded', { output }, scope.last);
-    return { status: 'SUCCEEDED', output, ...ended };
+}
+
+function runToEnd(
+  executor: Executor,
+  agenda: Agenda,
+  deadlineMs: number | undefined,
+): Pick<NonNullable<Executor['end']>, 'status' | 'failure'> | undefined {
+  try {
+    while (executor.end === undefined && agenda.runNext(deadlineMs ?? Number.POSITIVE_INFINITY));
+  } catch (error) {
+    if (!(error instanceof HistoryFull)) throw error;
+    const why = `The execution reached the maximum number of history events (${maxEvents}).`;
+    return { status: 'FAILED', failure: { kind: 'runtime', error: 'States.Runtime', why } };
   }
-  const { error, why } = result.error as StateError;
-  const details = {
-    ...(error !== undefined && { error }),
-    ...(why !== undefined && { cause: why }),
-  };
-  record('ExecutionFailed', details, scope.last);
-  return { status: 'FAILED', ...details, ...ended };
+  if (executor.end === undefined && deadlineMs !== undefined) {
+    agenda.now = deadlineMs;
+    executor.send({ type: 'timer', timer: 'deadline' });
+  }
+  return executor.end;
 }
 
 function contextOf(name: string, input: Json, startMs: number): JsonObject {

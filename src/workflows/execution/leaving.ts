@@ -1,20 +1,19 @@
-/** How a state ends: its result is selected and placed, variables are set, and the next state is known. */
+/** How a state ends: its result is selected and placed, and variables are set. */
 import { isTooLarge, type Json, type JsonObject, StateError, tooLarge } from '../data/json.ts';
 import { inserted } from '../data/paths.ts';
+import type { Failure } from '../semantics/errors.ts';
 import { errorOutput } from './errors.ts';
 import { assigned, query, selected, template } from './values.ts';
-import { type Ending, record, type Visit } from './visit.ts';
+import { record, type Visit } from './visit.ts';
 
 /** `rule` is that of a Choice which holds; its fields take the place of those of the state. */
-export function finished(visit: Visit, result: Json, rule: JsonObject = visit.state): Ending {
+export function finished(visit: Visit, result: Json, rule: JsonObject = visit.state): Json {
   const { state, raw, isQuery, effective } = visit;
   const hasResult = ['Task', 'Map', 'Parallel'].includes(state.Type);
-  const next = rule === state ? state.Next : rule.Next;
-  const target = typeof next === 'string' ? next : undefined;
   if (isQuery) {
     const extra = hasResult ? { result } : {};
     const output = rule.Output === undefined ? result : query(visit, rule.Output, 'Output', extra);
-    return exited(visit, output, assigned(visit, rule.Assign, result, extra), target);
+    return exited(visit, output, assigned(visit, rule.Assign, result, extra));
   }
   const chosen =
     hasResult && state.ResultSelector !== undefined
@@ -27,11 +26,11 @@ export function finished(visit: Visit, result: Json, rule: JsonObject = visit.st
     : state.ResultPath === null
       ? raw
       : inserted(raw, String(state.ResultPath ?? '$'), chosen);
-  return exited(visit, selected(state.OutputPath, placed, visit), variables, target);
+  return exited(visit, selected(state.OutputPath, placed, visit), variables);
 }
 
-/** The way that a Catcher takes. */
-export function caught(visit: Visit, catcher: JsonObject, error: StateError): Ending {
+/** The output of a state whose error was caught. */
+export function caught(visit: Visit, catcher: JsonObject, error: Failure): Json {
   const failure = errorOutput(error);
   const { raw, isQuery } = visit;
   const extra = isQuery ? { errorOutput: failure } : {};
@@ -43,15 +42,10 @@ export function caught(visit: Visit, catcher: JsonObject, error: StateError): En
       ? raw
       : inserted(raw, String(catcher.ResultPath ?? '$'), failure);
   const variables = assigned(visit, catcher.Assign, failure, extra);
-  return exited(visit, output, variables, String(catcher.Next));
+  return exited(visit, output, variables);
 }
 
-function exited(
-  visit: Visit,
-  output: Json,
-  variables: JsonObject,
-  next: string | undefined,
-): Ending {
+function exited(visit: Visit, output: Json, variables: JsonObject): Json {
   const { name, state, scope } = visit;
   if (isTooLarge(output)) throw new StateError('runtime', ...tooLarge(name));
   const hasVariables = Object.keys(variables).length > 0;
@@ -61,5 +55,5 @@ function exited(
     ...(hasVariables && { assigned: variables }),
   });
   scope.variables = { ...scope.variables, ...variables };
-  return { output, next };
+  return output;
 }

@@ -1,82 +1,42 @@
-/** A Map: its items, what each iteration begins with, and what comes of those that fail. */
+/** The data of a Map: its items, the input of each iteration, and its result. */
 import { isObject, type Json, type JsonObject, runtimeError, StateError } from '../data/json.ts';
 import { valueAt } from '../data/paths.ts';
-import { isDistributed, type MachineDefinition, partsOf } from '../definition/types.ts';
+import { isDistributed } from '../definition/types.ts';
+import type { Items } from '../semantics/protocol.ts';
 import {
   batchesOf,
   flattened,
   type Input,
   itemsOf,
-  Tolerance,
+  toleratedItems,
   writtenResult,
 } from './distributed.ts';
-import { errorOutput } from './errors.ts';
-import type { Work } from './fibers.ts';
-import { innerScope, type Scope } from './scope.ts';
 import { badField, calledWith, fieldOf, pathData, query, template } from './values.ts';
-import { type RunMachine, record, type Visit } from './visit.ts';
+import { record, type Visit } from './visit.ts';
 
-/** An inline Map has at most so many iterations at once. */
-const mostInline = 40;
-
-export function* map(visit: Visit, run: RunMachine): Work<Json> {
-  const { name, state, scope, around } = visit;
-  const isAlone = isDistributed(state);
-  const items = state.ItemReader === undefined ? ownItems(visit) : itemsRead(visit);
+export function startMap(visit: Visit): {
+  readonly inputs: readonly Input[];
+  readonly items: Items;
+} {
+  const { name, state } = visit;
+  const all = state.ItemReader === undefined ? ownItems(visit) : itemsRead(visit);
   const limit = concurrency(visit);
-  const inputs = inputsOf(visit, items);
-  const [processor] = partsOf(state) as [MachineDefinition];
-  record(visit, 'MapStateStarted', { stateName: name, length: items.length });
-  if (isAlone) record(visit, 'MapRunStarted', { stateName: name });
-  const started = scope.last;
-  const tolerance = isAlone ? toleranceOf(visit, items.length) : undefined;
-  const works = inputs.map((input, index) => () => {
-    const inner = {
-      ...innerScope(scope, limit === 1 ? scope.last : started, state),
-      ...{ item: input.item, iterations: [...scope.iterations, index] },
-      // An execution of its own does not see the variables of this one.
-      ...(isAlone && { outer: undefined }),
-    };
-    return iteration(visit, run, processor, inner, input, tolerance);
-  });
-  const most = isAlone ? limit : Math.min(limit === 0 ? mostInline : limit, mostInline);
-  const results = (yield { kind: 'all', works, limit: most }) as readonly Json[];
-  if (isAlone) record(visit, 'MapRunSucceeded', { stateName: name });
+  const inputs = inputsOf(visit, all);
+  record(visit, 'MapStateStarted', { stateName: name, length: all.length });
+  if (isDistributed(state)) record(visit, 'MapRunStarted', { stateName: name });
+  const tolerated = isDistributed(state) ? toleranceOf(visit, all.length) : 0;
+  const sizes = inputs.map(({ size }) => size);
+  return { inputs, items: { count: inputs.length, concurrency: limit, tolerated, sizes } };
+}
+
+export function mapResult(visit: Visit, results: readonly Json[]): Json {
+  const { name, state, around } = visit;
+  if (isDistributed(state)) record(visit, 'MapRunSucceeded', { stateName: name });
   record(visit, 'MapStateSucceeded', { stateName: name });
   const writer = state.ResultWriter;
   if (!isObject(writer)) return results;
   if (writer.Resource === undefined) return flattened(results, writer);
   return writtenResult(around.chance.uuid(), calledWith(visit, writer, 'ResultWriter'));
-}
-
-function* iteration(
-  visit: Visit,
-  run: RunMachine,
-  processor: MachineDefinition,
-  inner: Scope,
-  { value, size }: Input,
-  tolerance: Tolerance | undefined,
-): Work<Json> {
-  const { name: stateName, scope: outer, around } = visit;
-  const about = { stateName, index: inner.iterations.at(-1) as number };
-  const within = { around, scope: inner };
-  try {
-    const input = value();
-    record(within, 'MapIterationStarted', about);
-    yield { kind: 'sleep', ms: 0 };
-    const output = yield* run(processor, input, inner);
-    record(within, 'MapIterationSucceeded', about);
-    return output;
-  } catch (error) {
-    if (!(error instanceof StateError)) throw error;
-    if (error.kind !== 'runtime' || tolerance !== undefined)
-      record(within, 'MapIterationFailed', about);
-    if (tolerance === undefined) throw error;
-    tolerance.failed(size);
-    return { Status: 'FAILED', ...errorOutput(error) };
-  } finally {
-    outer.last = inner.last;
-  }
 }
 
 function ownItems(visit: Visit): readonly JsonObject[] {
@@ -102,8 +62,12 @@ function itemsRead(visit: Visit): readonly JsonObject[] {
   const { name, state, scope, around } = visit;
   const reader = state.ItemReader as JsonObject;
   const { result } = around.services({
-    ...{ stateName: name, resource: String(reader.Resource), attempt: 1, visit: 1 },
-    ...{ input: calledWith(visit, reader, 'ItemReader'), iterations: scope.iterations },
+    stateName: name,
+    resource: String(reader.Resource),
+    attempt: 1,
+    visit: 1,
+    input: calledWith(visit, reader, 'ItemReader'),
+    iterations: scope.iterations,
     total: around.count(`attempt ${name}`) - 1,
   });
   if (result.kind !== 'return') {
@@ -157,13 +121,13 @@ function inputsOf(visit: Visit, items: readonly JsonObject[]): readonly Input[] 
   });
 }
 
-function toleranceOf(visit: Visit, total: number): Tolerance {
+function toleranceOf(visit: Visit, total: number): number {
   const most = (field: string): number => {
     const value = fieldOf(visit, field) ?? 0;
     if (typeof value === 'number' && value >= 0) return value;
     throw badField(visit, field, `must be a number, not ${JSON.stringify(value)}`);
   };
-  return new Tolerance(total, most('ToleratedFailureCount'), most('ToleratedFailurePercentage'));
+  return toleratedItems(total, most('ToleratedFailureCount'), most('ToleratedFailurePercentage'));
 }
 
 function concurrency(visit: Visit): number {

@@ -1,7 +1,8 @@
 /** Modelled services: scripted ones, in the MockConfigFile format of the local emulator, and ones that just answer. */
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
-import { resourceOf, type Services, type TaskCall, type TaskOutcome } from './services.ts';
+import { resourceOf } from '../semantics/resources.ts';
+import type { Services, TaskCall, TaskOutcome } from './services.ts';
 
 /** Answers as the service would: with its input, in the shape of its results. */
 export function plainAnswer({ resource, input }: Pick<TaskCall, 'resource' | 'input'>): Json {
@@ -36,7 +37,9 @@ export function mockedServices(value: Json, file: string, wanted?: string): Serv
   const responses = value.MockedResponses;
   const scripts = new Map(
     Object.entries(chosen).map(([state, response]) => {
-      const script = responses[String(response)];
+      const script = Object.hasOwn(responses, String(response))
+        ? responses[String(response)]
+        : undefined;
       if (!isObject(script))
         refuse(
           `the test case ${name} names a response "${String(response)}" that is not there${suggestion(String(response), Object.keys(responses))}`,
@@ -64,6 +67,8 @@ export function mockedServices(value: Json, file: string, wanted?: string): Serv
 function outcomeOf(response: Json, refuse: () => never): TaskOutcome {
   if (!isObject(response)) return refuse();
   if ('Return' in response) return { result: { kind: 'return', value: response.Return ?? null } };
+  // An extension of the format: the local emulator cannot script a lost response.
+  if (response.NoResponse === true) return { result: { kind: 'never' } };
   if (!isObject(response.Throw)) return refuse();
   const { Error: error, Cause: cause } = response.Throw;
   return {

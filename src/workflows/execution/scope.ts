@@ -1,6 +1,5 @@
 /** The variables that a machine, a branch or an iteration sees. */
 import type { Json, JsonObject } from '../data/json.ts';
-import type { StateDefinition } from '../definition/types.ts';
 
 export interface Scope {
   variables: Readonly<Record<string, Json>>;
@@ -8,20 +7,14 @@ export interface Scope {
   /** Within an iteration: `$$.Map.Item`. */
   readonly item: JsonObject | undefined;
   readonly iterations: readonly number[];
-  /** The query language of the machine; a state can have its own. */
-  readonly language: Json | undefined;
   /** The last event, which causes the next. */
   last: number;
 }
 
 /** The scope of a branch or an iteration within a state. */
-export function innerScope(
-  outer: Scope,
-  last: number,
-  { QueryLanguage: own }: StateDefinition,
-): Scope {
-  const { item, iterations, language } = outer;
-  return { variables: {}, outer, item, iterations, language: own ?? language, last };
+export function innerScope(outer: Scope, last: number): Scope {
+  const { item, iterations } = outer;
+  return { variables: {}, outer, item, iterations, last };
 }
 
 export function variableIn(scope: Scope | undefined, name: string): Json | undefined {

@@ -29,19 +29,3 @@ export interface TaskOutcome {
 }
 
 export type Services = (call: TaskCall) => TaskOutcome;
-
-/** The kind of a resource, as the history names it, and what it calls. */
-export function resourceOf(arn: string): {
-  readonly family: 'Task' | 'LambdaFunction' | 'Activity';
-  readonly service?: string;
-  readonly action?: string;
-} {
-  if (/:activity:/.test(arn)) return { family: 'Activity' };
-  const [, rest] = /^arn:[\w-]*:states:[^:]*:[^:]*:(.+)$/.exec(arn) ?? [];
-  if (rest === undefined) return { family: 'LambdaFunction' };
-  const parts = rest.split(':');
-  return { family: 'Task', service: parts.slice(0, -1).join(':'), action: parts.at(-1) ?? '' };
-}
-
-/** Whether the task ends with an answer from outside, which may never come. */
-export const isCallback = (arn: string): boolean => /\.waitForTaskToken/.test(arn);

@@ -1,67 +1,85 @@
-/** One attempt of a task: it calls its service, and waits for the answer as long as its limits allow. */
-import { isTooLarge, type Json, StateError, tooLarge } from '../data/json.ts';
-import type { Work } from './fibers.ts';
-import { isCallback, resourceOf } from './services.ts';
+/** One attempt of a task: its request, the call of the service, and the events of the result. */
+import { isTooLarge, type Json, type JsonObject, tooLarge } from '../data/json.ts';
+import type { Failure } from '../semantics/errors.ts';
+import { eventFamily, isCallback, resourceOf } from '../semantics/resources.ts';
+import { errorDetails } from './errors.ts';
+import type { EventDetails } from './history.ts';
+import type { TaskOutcome } from './services.ts';
 import { given, secondsOf } from './values.ts';
 import { record, type Visit } from './visit.ts';
 
-export function* task(visit: Visit, retries: number): Work<Json> {
+export interface Request {
+  readonly input: Json;
+  readonly retries: number;
+  /** In seconds. */
+  readonly timeout: number | undefined;
+  readonly heartbeat: number | undefined;
+}
+
+export function withRetryCount(visit: Visit, retries: number): Visit {
+  const state = { ...(visit.context.State as JsonObject), RetryCount: retries };
+  return { ...visit, context: { ...visit.context, State: state } };
+}
+
+export function requestOf(visit: Visit, retries: number): Request {
+  return {
+    input: given(isCallback(visit.state) ? withToken(visit) : visit),
+    retries,
+    timeout: secondsOf(visit, 'TimeoutSeconds'),
+    heartbeat: secondsOf(visit, 'HeartbeatSeconds'),
+  };
+}
+
+export function call(visit: Visit, { input, retries, timeout, heartbeat }: Request): TaskOutcome {
   const { name, state, scope, around } = visit;
   const resource = String(state.Resource);
-  const { family, service, action } = resourceOf(resource);
-  const input = given(isCallback(resource) ? withToken(visit) : visit);
-  const timeout = secondsOf(visit, 'TimeoutSeconds');
-  const heartbeat = secondsOf(visit, 'HeartbeatSeconds');
-  const about = {
-    stateName: name,
-    ...(service !== undefined && { service }),
-    ...(action !== undefined && { action }),
-  };
-  record(visit, `${family}Scheduled`, {
-    ...about,
-    ...(family === 'Task' ? { parameters: input } : { input }),
+  recordTask(visit, 'Scheduled', {
+    ...(resourceOf(resource).kind === 'integration' ? { parameters: input } : { input }),
     ...(timeout !== undefined && { timeoutInSeconds: timeout }),
     ...(heartbeat !== undefined && { heartbeatInSeconds: heartbeat }),
   });
-  record(visit, `${family}Started`, about);
-
+  recordTask(visit, 'Started', {});
   const place = `visit ${scope.iterations.join('.')} ${name}`;
-  const {
-    afterMs = 0,
-    submitted,
-    result,
-  } = around.services({
-    ...{ stateName: name, resource, input, attempt: retries + 1, iterations: scope.iterations },
+  const outcome = around.services({
+    stateName: name,
+    resource,
+    input,
+    attempt: retries + 1,
+    iterations: scope.iterations,
     visit: retries === 0 ? around.count(place) : around.countOf(place),
     total: around.count(`attempt ${name}`) - 1,
   });
-  if (submitted !== undefined) record(visit, 'TaskSubmitted', { ...about, output: submitted });
+  if (outcome.submitted !== undefined)
+    recordTask(visit, 'Submitted', { output: outcome.submitted }, 'Task');
+  return outcome;
+}
 
-  const limits = [timeout, heartbeat].map((seconds = Number.POSITIVE_INFINITY) => seconds * 1000);
-  const limitMs = Math.min(...limits);
-  const isLate = result.kind === 'never' || afterMs >= limitMs;
-  if (isLate && limitMs === Number.POSITIVE_INFINITY) {
-    yield { kind: 'forever' };
-    throw new Error('invariant broken: a task that never answers went on');
-  }
-  yield { kind: 'sleep', ms: isLate ? limitMs : afterMs };
-
-  if (isLate) {
-    record(visit, `${family}TimedOut`, { ...about, error: 'States.Timeout' });
-    const late = new StateError('task', 'States.Timeout', undefined);
-    late.isHeartbeat = heartbeat !== undefined && heartbeat * 1000 === limitMs;
-    throw late;
-  }
-  const failed = (error: string | undefined, cause: string | undefined): StateError => {
-    const why = { ...(error !== undefined && { error }), ...(cause !== undefined && { cause }) };
-    record(visit, `${family}Failed`, { ...about, ...why });
-    return new StateError('task', error, cause);
+/** Records the response of the service. */
+export function received(
+  visit: Visit,
+  result: TaskOutcome['result'],
+): { readonly value: Json } | { readonly failure: Failure } {
+  const failed = (error: string | undefined, why: string | undefined) => {
+    recordTask(visit, 'Failed', errorDetails({ error, why }));
+    return { failure: { kind: 'task', error, why } } as const;
   };
-  if (result.kind === 'throw') throw failed(result.error, result.cause);
+  if (result.kind === 'throw') return failed(result.error, result.cause);
   const value = result.kind === 'return' ? result.value : null;
-  if (isTooLarge(value)) throw failed(...tooLarge(service ?? resource));
-  record(visit, `${family}Succeeded`, { ...about, output: value });
-  return value;
+  const resource = String(visit.state.Resource);
+  if (isTooLarge(value)) return failed(...tooLarge(resourceOf(resource).service ?? resource));
+  recordTask(visit, 'Succeeded', { output: value });
+  return { value };
+}
+
+export function recordTask(visit: Visit, what: string, details: EventDetails, family?: string) {
+  const resource = resourceOf(String(visit.state.Resource));
+  const { service, action } = resource;
+  record(visit, `${family ?? eventFamily(resource)}${what}`, {
+    stateName: visit.name,
+    ...(service !== undefined && { service }),
+    ...(action !== undefined && { action }),
+    ...details,
+  });
 }
 
 function withToken(visit: Visit): Visit {

@@ -106,7 +106,8 @@ export function badField({ isQuery }: Visit, field: string, why: string): StateE
 
 /** In seconds, what stands for a number that is a placeholder; other numbers have the defaults of the language. */
 const assumed: Readonly<Record<string, number>> = {
-  ...{ TimeoutSeconds: 60, HeartbeatSeconds: 60 },
+  TimeoutSeconds: 60,
+  HeartbeatSeconds: 60,
   Seconds: 1,
 };
 

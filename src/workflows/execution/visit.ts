@@ -1,8 +1,7 @@
 /** A state that is being executed, and what an execution gives it. */
 import type { Chance } from '../data/intrinsics.ts';
 import type { Json, JsonObject } from '../data/json.ts';
-import type { MachineDefinition, StateDefinition } from '../definition/types.ts';
-import type { Work } from './fibers.ts';
+import type { StateDefinition } from '../definition/types.ts';
 import type { EventDetails } from './history.ts';
 import type { Scope } from './scope.ts';
 import type { Services } from './services.ts';
@@ -33,15 +32,6 @@ export interface Visit {
   readonly effective: Json;
   readonly context: JsonObject;
 }
-
-export interface Ending {
-  readonly output: Json;
-  /** Undefined: the machine ends here. */
-  readonly next: string | undefined;
-}
-
-/** Runs a branch, or the processor of an item, from its first state to its end. */
-export type RunMachine = (machine: MachineDefinition, input: Json, scope: Scope) => Work<Json>;
 
 /** Writes an event that the last one of the scope caused. */
 export function record(

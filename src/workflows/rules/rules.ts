@@ -68,6 +68,36 @@ export const workflowRules = {
     description: 'A retry can repeat a task that has already taken effect',
     fix: 'make the task idempotent and list it under "idempotent" in the config file, or do not retry it',
   },
+  'failing-compensation': {
+    kind: 'half done',
+    severity: 'note',
+    description: 'An effect stays if its compensation fails',
+    fix: 'make sure that a failed compensation alerts someone',
+  },
+  'missing-catch': {
+    kind: 'uncaught',
+    severity: 'warning',
+    description: 'A step has no Catch, while the steps around it send their errors to a handler',
+    fix: 'add a Catch that leads to the same handler',
+  },
+  'ineffective-catch': {
+    kind: 'waits',
+    severity: 'error',
+    description: 'A task catches its timeout, but has none',
+    fix: 'give the task a timeout',
+  },
+  'wait-exceeds-timeout': {
+    kind: 'unreachable',
+    severity: 'error',
+    description: 'A wait is longer than the timeout of the workflow, so that nothing after it runs',
+    fix: 'shorten the wait, or raise the timeout of the workflow',
+  },
+  'missing-field': {
+    kind: 'uncaught',
+    severity: 'error',
+    description: 'A state reads a field that the data cannot contain on some path',
+    fix: 'keep the input when an error is caught, or read another field',
+  },
   'switch-fallthrough': {
     kind: 'runs on',
     severity: 'warning',

@@ -1,80 +1,125 @@
-/** What a task calls: it succeeds, fails with one of the errors that make a difference, or never answers. */
+/** The service behind a task: it succeeds, fails with an error that some handler distinguishes, or never responds. */
 import { assign, emit, setup } from 'xstate';
 import { exponential } from '../../model/data/distribution.ts';
 import { type Effect, mark, send } from '../../model/machine/effects.ts';
 import { defineProcess, type Process } from '../../model/machine/process.ts';
-import { errorsOf, timeoutErrors, waitsOutside } from '../checks/model.ts';
-import type { StateDefinition } from '../definition/types.ts';
+import { isAmbiguous } from '../semantics/errors.ts';
+import { errorsOf } from '../semantics/graph.ts';
+import type { Instance } from './instances.ts';
 
-export interface ServiceRates {
+export interface ServiceOptions {
   /** In percent of all calls. */
   readonly errors: number;
   readonly silence: number;
   readonly meanMs: number;
+  /** Whether a repeated request with the same key gets the stored response. */
+  readonly deduplicates: boolean;
 }
 
-/** `number` tells the calls of a task apart, so that a late answer is not taken for that of the next. */
-interface Call {
+/** The managed engine numbers the calls of a task. An orchestrator gives each a key, and may send it again. */
+interface Request {
   readonly type: string;
+  readonly from: string;
   readonly number?: number;
+  readonly key?: string;
 }
 
-/** The service of the task `name`, on the node `key`. */
+interface Context {
+  readonly request: Request | null;
+  /** The error of the stored response; null for a success. */
+  readonly error: string | null;
+}
+
+function responseTo({ key, number }: Request, error: string | null) {
+  const id = key === undefined ? { number } : { key };
+  if (error !== null) return { type: 'failed', ...id, error };
+  return key === undefined ? { type: 'succeeded', number } : { type: 'reply', key, output: null };
+}
+
 export function serviceOf(
-  name: string,
-  key: string,
-  state: StateDefinition,
-  { errors: errorRate, silence, meanMs }: ServiceRates,
+  { node, name: task, key: id }: Instance,
+  options: ServiceOptions,
 ): Process {
-  const errors = errorsOf(state).filter((error) => !timeoutErrors.includes(error));
-  const failures = Object.fromEntries(
-    errors.map((error) => [
-      `fail: ${error}`,
-      { target: 'idle', actions: { type: 'failed' as const, params: { error } } },
-    ]),
-  );
-  const asked = { target: 'working', reenter: true, actions: 'remember' } as const;
+  const errors = errorsOf(node) as readonly string[];
+  const accept = { target: 'working', reenter: true, actions: 'accept' } as const;
+  const respond = (error: string | null) => ({
+    target: options.deduplicates ? 'responded' : 'idle',
+    actions: [
+      ...(error === null || isAmbiguous(error)
+        ? [{ type: 'takeEffect', params: { error } } as const]
+        : []),
+      { type: 'store', params: { error } } as const,
+      'respond' as const,
+    ],
+  });
   const machine = setup({
-    types: {} as { context: { number: number }; events: Call; emitted: Effect },
+    types: {} as { context: Context; events: Request; emitted: Effect },
+    guards: {
+      isRepeated: ({ context, event }) =>
+        event.key !== undefined && event.key === context.request?.key,
+      hasKey: ({ context }) => context.request?.key !== undefined,
+    },
     actions: {
-      remember: assign(({ event }) => ({ number: event.number ?? 0 })),
-      done: emit(mark('done', { task: name })),
-      succeeded: emit(({ context }) =>
-        send('workflow', { type: 'succeeded', number: context.number }),
+      accept: assign(({ event: { type, from, number, key } }) => ({
+        request: { type, from, ...(key === undefined ? { number: number ?? 0 } : { key }) },
+        error: null,
+      })),
+      forget: assign({ request: null, error: null }),
+      store: assign((_, { error }: Pick<Context, 'error'>) => ({ error })),
+      takeEffect: emit(({ context: { request } }, { error }: Pick<Context, 'error'>) =>
+        mark(error === null ? 'done' : 'maybe-done', {
+          task,
+          ...(request?.key !== undefined && { key: request.key }),
+        }),
       ),
-      failed: emit(({ context }, { error }: { error: string }) =>
-        send('workflow', { type: 'failed', number: context.number, error }),
+      respond: emit(({ context: { request, error } }) =>
+        send((request as Request).from, responseTo(request as Request, error)),
       ),
     },
   }).createMachine({
-    id: key,
-    context: { number: 0 },
+    id,
+    context: { request: null, error: null },
     initial: 'idle',
+    on: { cancel: {} },
     states: {
-      idle: { on: { call: asked } },
+      idle: { entry: 'forget', on: { call: accept } },
       working: {
         on: {
-          call: asked,
-          succeed: { target: 'idle', actions: ['done', 'succeeded'] },
-          'give no answer': 'idle',
-          ...failures,
+          call: [{ guard: 'isRepeated' }, accept],
+          succeed: respond(null),
+          'give no answer': [{ guard: 'hasKey', target: 'silent' }, { target: 'idle' }],
+          ...Object.fromEntries(errors.map((error) => [`fail: ${error}`, respond(error)])),
         },
       },
+      silent: {
+        on: {
+          call: [{ guard: 'isRepeated' }, accept],
+          cancel: {
+            guard: 'isRepeated',
+            target: 'idle',
+            actions: [{ type: 'store', params: { error: 'cancelled' } }, 'respond'],
+          },
+        },
+      },
+      ...(options.deduplicates && {
+        responded: { on: { call: [{ guard: 'isRepeated', actions: 'respond' }, accept] } },
+      }),
     },
   });
-  const canBeSilent = waitsOutside(state) || errorsOf(state).length > errors.length;
-  const silent = canBeSilent ? silence : 0;
-  const after = exponential(meanMs);
+  const canBeSilent =
+    node.waitsForWorker || node.timeout !== undefined || node.heartbeat !== undefined;
+  const silence = canBeSilent ? options.silence : 0;
+  const after = exponential(options.meanMs);
   return defineProcess({
     machine,
     choices: [
-      { event: { type: 'succeed' }, weight: Math.max(0, 100 - errorRate - silent), after },
+      { event: { type: 'succeed' }, weight: Math.max(0, 100 - options.errors - silence), after },
       ...errors.map((error) => ({
         event: { type: `fail: ${error}` },
-        weight: errorRate / errors.length,
+        weight: options.errors / errors.length,
         after,
       })),
-      { event: { type: 'give no answer' }, weight: silent, after },
-    ],
+      { event: { type: 'give no answer' }, weight: silence, after },
+    ] as never,
   }) as unknown as Process;
 }

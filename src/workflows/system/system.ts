@@ -1,25 +1,18 @@
-/** A workflow file as a system: what the simulator runs and the checker asks. */
-import { constant } from '../../model/data/distribution.ts';
+/** A workflow file as a system: what the simulator runs and the checker checks. */
 import { integer, oneOf } from '../../model/data/parameters.ts';
-import { defineProcess, type Process } from '../../model/machine/process.ts';
+import type { Process } from '../../model/machine/process.ts';
 import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
 import { defineSystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
-import { nameInFile, needsTwoItems, undoes, withItems } from '../checks/items.ts';
-import { type Undoing, undoingOf } from '../checks/undo.ts';
+import { isReadOnly } from '../checks/effects.ts';
+import { compensationsOf, type Undoing } from '../checks/undo.ts';
 import type { MachineDefinition } from '../definition/types.ts';
-import { type Engine, tasksOf } from './engine.ts';
-import { keysOf } from './names.ts';
+import { graphOf, isRetried, lineage, tasksIn } from '../semantics/graph.ts';
+import { Driver } from './driver.ts';
+import type { Engine } from './engine.ts';
+import { managedProcess } from './managed.ts';
+import { observerOf } from './observer.ts';
 import { serviceOf } from './service.ts';
-import { statechartOf } from './statechart.ts';
-
-interface Observed {
-  /** Tasks whose effect is there and was not undone. */
-  readonly done: readonly string[];
-  /** Tasks that had their effect since they were entered, where they can be tried again. */
-  readonly tried: readonly string[];
-  readonly twice: readonly string[];
-}
 
 type Processes = Pick<View, 'all'>;
 
@@ -28,7 +21,7 @@ const hasEnded = ({ all }: Processes): boolean => isIn(all, 'succeeded') || isIn
 const isIn = (all: Processes['all'], state: string): boolean =>
   all.find(({ address }) => address === 'workflow')?.in(state) === true;
 
-/** An execution lasts for days where somebody has to answer. An orchestrator asks again all that time. */
+/** An execution lasts for days if a person has to respond. An orchestrator repeats its request all that time. */
 const end = { horizonMs: 400 * 24 * 3600 * 1000, endsAtRest: true };
 
 /**
@@ -41,9 +34,21 @@ export function workflowSystem(
   given?: Undoing,
   engines: Readonly<Record<string, Engine>> = {},
 ) {
-  const undoing = undoingOf(definition, given);
-  const canRepeat = new Set(
-    tasksOf(definition).flatMap(([task, { Retry }]) => (Retry === undefined ? [] : [task])),
+  const graph = graphOf(definition);
+  const compensations = compensationsOf(
+    graph,
+    new Map([...(given ?? [])].map(([task, undo]) => [task, [undo]])),
+  );
+  // One item can leave an effect, or repeat it, because another one fails.
+  const needsTwoItems = tasksIn(graph).some((task) =>
+    lineage(task).some(
+      (node) =>
+        node.type === 'Map' &&
+        (compensations.of.has(task) || (isRetried(node) && !isReadOnly(task))),
+    ),
+  );
+  const boundaries = new Map(
+    Object.entries(engines).map(([id, engine]) => [id, engine.boundary(graph)]),
   );
   return defineSystem({
     name,
@@ -58,8 +63,7 @@ export function workflowSystem(
       meanMs: integer(100, { min: 1, max: 1e9, description: 'Mean time until a service answers.' }),
       retries: integer(1, {
         max: 100,
-        description:
-          'The greatest number of times that a state is tried again, whatever its Retriers say.',
+        description: 'An upper bound on the MaxAttempts of every Retrier.',
       }),
       engine: oneOf(
         ['managed', ...Object.keys(engines)],
@@ -67,60 +71,37 @@ export function workflowSystem(
       ),
       known: oneOf(
         ['no', 'yes'],
-        'Whether a task knows a call again that an orchestrator makes twice, and does its work once.',
+        'Whether a task deduplicates a request that an orchestrator repeats with the same key.',
       ),
-      items: integer(needsTwoItems(definition, undoing) ? 2 : 1, {
-        ...{ min: 1, max: 100 },
+      items: integer(needsTwoItems ? 2 : 1, {
+        min: 1,
+        max: 100,
         description: 'The items of each Map.',
       }),
     },
-    nodes: ({ engine, items, ...parameters }) => {
-      const all = withItems(definition, items);
-      const keys = keysOf(all);
+    nodes: ({ engine, items, errors, silence, meanMs, retries, known }) => {
+      const driver = new Driver({ ...graph, maxRetries: retries }, items);
       const own = engines[engine];
-      if (own !== undefined) return own.nodes(all, keys, parameters) as never;
-      const { errors, silence, meanMs, retries } = parameters;
-      const { machine, delays, choices } = statechartOf(all, keys, retries);
-      const workflow = defineProcess({
-        machine,
-        delays: delays as never,
-        choices: choices.map((type) => ({ event: { type }, after: constant(0) })),
-        // The time of the whole workflow runs out only where nothing else can happen.
-        ...(definition.TimeoutSeconds !== undefined && {
-          suspects: { 'time limit': ['workflow'] },
-        }),
-      });
-      const services = tasksOf(all).map(([task, state]) => {
-        const key = keys.get(task) as string;
-        return [key, serviceOf(task, key, state, { errors, silence, meanMs })];
-      });
-      return { workflow, ...Object.fromEntries(services) } as Readonly<Record<string, Process>>;
+      const options = {
+        errors,
+        silence,
+        meanMs,
+        deduplicates: known === 'yes' && own !== undefined,
+      };
+      if (own !== undefined) return own.nodes(driver, options) as never;
+      const services = driver.instances.all
+        .filter(({ node }) => node.type === 'Task')
+        .map((task) => [task.key, serviceOf(task, options)]);
+      return { workflow: managedProcess(driver), ...Object.fromEntries(services) } as Readonly<
+        Record<string, Process>
+      >;
     },
     network: { order: 'unordered', loss: true, duplication: true },
     timing: 'synchronous',
     scope: { crashes: 0, loss: false, duplication: false },
-    boundary: ({ isUp, all, parameters: { engine, items } }) =>
-      engines[engine]?.isWithin(withItems(definition, items), all) ?? isUp('workflow'),
-    observe: {
-      initial: { done: [], tried: [], twice: [] } as Observed,
-      on: (observed, { name: event, data }) => {
-        if (event !== 'done' && event !== 'begins') return observed;
-        const { task, key } = data as { readonly task: string; readonly key?: string };
-        const call = key === undefined ? task : `${task} ${key}`;
-        const without = observed.tried.filter((one) => one !== call);
-        if (event === 'begins') return { ...observed, tried: without };
-        const left = observed.done.filter((one) => !undoes(undoing, task, one) && one !== task);
-        const inFile = nameInFile(task);
-        return {
-          done: undoing.has(inFile) ? [...left, task].sort() : left,
-          tried: key !== undefined || canRepeat.has(inFile) ? [...without, call].sort() : without,
-          twice:
-            observed.tried.includes(call) && !observed.twice.includes(task)
-              ? [...observed.twice, task].sort()
-              : observed.twice,
-        };
-      },
-    },
+    boundary: ({ isUp, all, parameters: { engine } }) =>
+      boundaries.get(engine)?.(all) ?? isUp('workflow'),
+    observe: observerOf(graph, compensations),
     properties: ({ invariant, alwaysPossible }) => [
       alwaysPossible('it never waits forever', hasEnded, {
         description: 'From everywhere, the workflow can still end.',

@@ -1,0 +1,202 @@
+/** `step` with unknown data: every possible result of an evaluation is a move, and only the shape of the data is kept. */
+import { type Catcher, type Failure, otherError } from '../semantics/errors.ts';
+import { errorsOf, type Graph, type Node, nodeOf } from '../semantics/graph.ts';
+import type {
+  Command,
+  ThreadId,
+  Transition,
+  WorkflowEvent,
+  WorkflowState,
+} from '../semantics/protocol.ts';
+import { start, step } from '../semantics/step.ts';
+import { type Branch, Branches } from './branches.ts';
+import { DataFlow, MissingField } from './data-flow.ts';
+import { type Shape, truncated, unknown } from './shapes.ts';
+
+export interface AbstractState {
+  readonly control: WorkflowState;
+  /** The input of each thread's current state, by {@link threadKey}. */
+  readonly data: Readonly<Record<string, Shape>>;
+}
+
+/** One possible result of what a thread waits for. */
+export interface Move {
+  /** The step of a counterexample, given what the state is called there. */
+  readonly label: (name: string) => string;
+  readonly event: WorkflowEvent;
+  /** The input of the state, where the move reveals something about it. */
+  readonly data?: Shape;
+  readonly example?: Branch['example'];
+  readonly missing?: MissingField;
+}
+
+export interface Outcome {
+  readonly state: AbstractState;
+  readonly commands: readonly Command[];
+  /** Set if an evaluation has failed on the way. */
+  readonly missing?: MissingField;
+}
+
+export const threadKey = (thread: ThreadId): string => thread.join('.');
+
+const evaluated = { type: 'evaluated' } as const;
+
+const failed = (error: string | undefined): WorkflowEvent => ({
+  type: 'failed',
+  failure: { kind: 'task', error },
+});
+
+const dataFailure = ({ isQuery }: Node): Failure =>
+  isQuery
+    ? { kind: 'query', error: 'States.QueryEvaluationError' }
+    : { kind: 'runtime', error: 'States.Runtime' };
+
+export class AbstractMachine {
+  readonly graph: Graph;
+  readonly flow: DataFlow;
+  readonly branches: Branches;
+  readonly #items: number;
+
+  /** Each Map has `items` items. */
+  constructor(graph: Graph, items = 1) {
+    this.graph = graph;
+    this.flow = new DataFlow(graph);
+    this.branches = new Branches(graph);
+    this.#items = items;
+  }
+
+  start(state = this.graph.start, input = unknown): Outcome {
+    const { state: control, commands } = start(this.graph, state);
+    return { state: { control, data: { '': input } }, commands };
+  }
+
+  /** The possible results of evaluating the input of a state. */
+  inputMoves(node: Node, input: Shape): readonly Move[] {
+    try {
+      this.flow.payload(node, input);
+      if (node.type === 'Choice') return this.#choiceMoves(node, input);
+    } catch (missing) {
+      if (!(missing instanceof MissingField)) throw missing;
+      const event = { type: 'failed', failure: dataFailure(node) } as const;
+      return [{ label: (name) => `${name} cannot read ${missing.path}`, event, missing }];
+    }
+    if (node.type === 'Map') return mapMoves(node, this.#items);
+    if (node.type !== 'Fail') return [{ label: (name) => `${name} is done`, event: evaluated }];
+    const errors = errorsOf(node);
+    return errors.map((error) => ({
+      label: (name) =>
+        errors.length > 1
+          ? `${name} raises ${error}`
+          : `${name} ends ${node.parent === undefined ? 'the workflow' : 'its branch'}`,
+      event: failed(error),
+    }));
+  }
+
+  #choiceMoves(node: Node, input: Shape): readonly Move[] {
+    return this.branches.of(node, input, this.flow).map(({ rule, data, example }) => {
+      const next = rule === undefined ? node.next : node.choices[rule];
+      return {
+        label: (name) =>
+          next === undefined ? `no rule of ${name} holds` : `${name} chooses ${next}`,
+        event: rule === undefined ? evaluated : { type: 'evaluated', rule },
+        data,
+        example,
+      };
+    });
+  }
+
+  /** Takes a step, and evaluates the outputs that it asks for, since each has a single result. */
+  apply(from: AbstractState, move: Pick<Move, 'event' | 'data'>, thread: ThreadId = []): Outcome {
+    const data = { ...from.data, ...(move.data && { [threadKey(thread)]: move.data }) };
+    const commands: Command[] = [];
+    let missing: MissingField | undefined;
+    let transition: Transition = step(this.graph, from.control, move.event, thread);
+    for (;;) {
+      let reply: readonly [WorkflowEvent, ThreadId] | undefined;
+      for (const command of transition.commands) {
+        commands.push(command);
+        try {
+          if (this.#evaluate(command, data)) reply = [evaluated, command.thread];
+        } catch (error) {
+          if (!(error instanceof MissingField)) throw error;
+          missing = error;
+          const failure = dataFailure(nodeOf(this.graph, command.state));
+          reply = [{ type: 'failed', failure }, command.thread];
+        }
+      }
+      if (reply === undefined) break;
+      transition = step(this.graph, transition.state, ...reply);
+    }
+    const state = { control: transition.state, data: transition.state === null ? {} : data };
+    return { state, commands, ...(missing && { missing }) };
+  }
+
+  /** Updates `data` for a command; true if `step` waits for the result. */
+  #evaluate(command: Command, data: Record<string, Shape>): boolean {
+    const node = nodeOf(this.graph, command.state);
+    const key = threadKey(command.thread);
+    const input = data[key] ?? unknown;
+    switch (command.type) {
+      case 'evaluate output':
+        data[key] = this.flow.output(node, input, command.rule);
+        return true;
+      case 'evaluate catch':
+        data[key] = this.flow.caught(node, input, node.catchers[command.catcher] as Catcher);
+        return true;
+      case 'thread started': {
+        const outer = data[threadKey(command.thread.slice(0, -1))] ?? unknown;
+        data[key] = truncated(this.flow.payload(node.parent as Node, outer));
+        return false;
+      }
+      case 'thread ended':
+      case 'cancel':
+        delete data[key];
+        return false;
+      default:
+        return false;
+    }
+  }
+}
+
+/** The possible responses to a call, and its timeouts. */
+export function callMoves(node: Node): readonly Move[] {
+  const seconds = node.timeout?.seconds;
+  const late = seconds === undefined ? 'times out' : `times out after ${seconds} s`;
+  const timers = (['timeout', 'heartbeat'] as const).filter((timer) => node[timer] !== undefined);
+  return [
+    { label: (name) => `${name} succeeds`, event: { type: 'succeeded' } },
+    ...errorsOf(node)
+      .toReversed()
+      .map((error) => ({
+        label: (name: string) => `${name} fails${error === otherError ? '' : ` with ${error}`}`,
+        event: failed(error),
+      })),
+    ...timers.map((timer) => ({
+      label: (name: string) => `${name} ${timer === 'timeout' ? late : 'misses its heartbeat'}`,
+      event: { type: 'timer', timer } as const,
+    })),
+  ];
+}
+
+/** The real number of items is unknown, so a threshold between 0 and 100 % may or may not be exceeded. */
+function mapMoves({ definition: state, isDistributed }: Node, count: number): readonly Move[] {
+  const concurrency = typeof state.MaxConcurrency === 'number' ? state.MaxConcurrency : 0;
+  const has = (field: string): boolean =>
+    isDistributed && ((state[field] ?? 0) !== 0 || state[`${field}Path`] !== undefined);
+  const toleratesSome = has('ToleratedFailureCount') || has('ToleratedFailurePercentage');
+  const toleratesAll =
+    toleratesSome && state.ToleratedFailurePercentage === 100 && !has('ToleratedFailureCount');
+  const begins = (tolerated: number, words: string): Move => ({
+    label: (name) => `${name} ${words}`,
+    event: { type: 'evaluated', items: { count, concurrency, tolerated } },
+  });
+  const unread: Move = {
+    label: (name) => `${name} cannot read its items`,
+    event: failed('States.ItemReaderFailed'),
+  };
+  return [
+    ...(toleratesAll ? [] : [begins(0, 'reads its items')]),
+    ...(toleratesSome ? [begins(count, 'tolerates failed items')] : []),
+    ...(state.ItemReader === undefined ? [] : [unread]),
+  ];
+}

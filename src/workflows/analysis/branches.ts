@@ -1,0 +1,225 @@
+/**
+ * The branches that a Choice can take on partly known data. An unknown field is tried with one sample from each class of
+ * values that the rules of the definition can tell apart.
+ */
+import { ruleHolds } from '../data/choices.ts';
+import { isObject, type Json, type JsonObject } from '../data/json.ts';
+import type { Step } from '../data/paths.ts';
+import { type Graph, loopsOf, type Node } from '../semantics/graph.ts';
+import { type DataFlow, definiteSteps, MissingField } from './data-flow.ts';
+import { insert, lookup, type Origin, type Sample, type Shape } from './shapes.ts';
+
+export interface Branch {
+  /** The rule that holds; undefined if none does. */
+  readonly rule: number | undefined;
+  /** The input of the state, with what the branch has revealed. */
+  readonly data: Shape;
+  /** Values of unknown fields that lead here. */
+  readonly example: readonly (readonly [Origin, Sample])[];
+}
+
+/** A field that rules compare, or a condition that is simply true or false. */
+interface Variable {
+  readonly samples: readonly Sample[];
+  readonly steps?: readonly Step[];
+  readonly origin?: Origin;
+  readonly missing?: MissingField;
+}
+
+/** With more combinations of samples, every branch counts as possible. */
+const maxCombinations = 5000;
+const truthValues: readonly Sample[] = [[true], [false]];
+
+export class Branches {
+  readonly #graph: Graph;
+  /** By the last name of a path, since a field keeps its name when it is moved. */
+  readonly #samples = new Map<string, readonly Sample[]>();
+  /** Fields that can be tested again, so that the result of a test is worth remembering. */
+  readonly #retested = new Set<string>();
+
+  constructor(graph: Graph) {
+    this.#graph = graph;
+    const nodes = [...graph.all.values()];
+    const inLoop = new Set(loopsOf(graph).flat());
+    const tests = new Map<string, JsonObject[]>();
+    for (const node of nodes) {
+      const atoms = rulesOf(node).flatMap(atomsOf).filter(isComparison);
+      for (const name of atoms.map(fieldName))
+        if (tests.has(name) || inLoop.has(node)) this.#retested.add(name);
+      for (const atom of atoms) {
+        if (!tests.has(fieldName(atom))) tests.set(fieldName(atom), []);
+        tests.get(fieldName(atom))?.push(atom);
+      }
+    }
+    for (const [name, atoms] of tests) this.#samples.set(name, samplesFor(atoms));
+  }
+
+  /** Throws {@link MissingField} if no branch can be taken because a rule reads a field that is certainly missing. */
+  of(node: Node, raw: Shape, flow: DataFlow): readonly Branch[] {
+    const rules = rulesOf(node);
+    const every = () =>
+      distinct(node, [...rules.keys(), undefined]).map((rule) => ({
+        rule,
+        data: raw,
+        example: [],
+      }));
+    if (!this.#graph.hasData) return every();
+    const input = flow.effectiveInput(node, raw);
+    const variables = new Map<string, Variable>();
+    for (const atom of rules.flatMap(atomsOf))
+      variables.set(keyOf(atom), this.#variable(atom, input));
+    const keys = [...variables.keys()];
+    const all = [...variables.values()];
+    if (all.reduce((product, { samples }) => product * samples.length, 1) > maxCombinations)
+      return every();
+
+    const taken = new Map<number | undefined, (readonly Sample[])[]>();
+    let missing: MissingField | undefined;
+    for (const values of combinations(all.map(({ samples }) => samples))) {
+      const { rule, absent } = firstMatch(rules, (key) => values[keys.indexOf(key)] as Sample);
+      if (absent !== undefined) missing ??= variables.get(absent)?.missing;
+      // Data are assumed to have the fields that are read, and without a Default also the types that are compared.
+      const isNull = values.some(
+        ([value], index) => value === null && all[index]?.samples.length !== 1,
+      );
+      if (absent !== undefined || (rule === undefined && node.next === undefined && isNull))
+        continue;
+      const [same = rule] = [...taken.keys()].filter((one) => isSameBranch(node, one, rule));
+      if (!taken.has(same)) taken.set(same, []);
+      taken.get(same)?.push(values);
+    }
+    if (taken.size === 0 && missing !== undefined) throw missing;
+    if (taken.size === 0) return every();
+    return [...taken]
+      .sort(([a = rules.length], [b = rules.length]) => a - b)
+      .map(([rule, found]) => ({
+        rule,
+        data: node.definition.InputPath === undefined ? this.#narrow(raw, all, found) : raw,
+        example: all.flatMap(({ origin }, index) =>
+          origin === undefined ? [] : [[origin, found[0]?.[index] as Sample] as const],
+        ),
+      }));
+  }
+
+  #variable(atom: JsonObject, input: Shape): Variable {
+    if (/^\{%\s*true\s*%\}$/.test(String(atom.Condition))) return { samples: [[true]] };
+    if (!isComparison(atom)) return { samples: truthValues };
+    const name = fieldName(atom);
+    const samples = this.#samples.get(name) as readonly Sample[];
+    const steps = definiteSteps(atom.Variable);
+    if (steps === undefined) return { samples };
+    const found = lookup(input, steps);
+    if ('missingIn' in found)
+      return { samples: [[]], missing: new MissingField(String(atom.Variable), found.missingIn) };
+    const { shape, isCertain } = found;
+    if (shape.is === 'scalar') return { samples: [[shape.value]] };
+    if (shape.is !== 'unknown') return { samples: [[{}]] };
+    const isPresent = isCertain && shape.among === undefined;
+    const left = shape.among?.name === name ? shape.among.samples : samples;
+    return {
+      samples: isPresent ? left.filter((sample) => sample.length > 0) : left,
+      steps,
+      ...(shape.origin && { origin: shape.origin }),
+    };
+  }
+
+  #narrow(raw: Shape, variables: readonly Variable[], found: readonly (readonly Sample[])[]) {
+    let data = raw;
+    for (const [index, { steps, samples: before, origin }] of variables.entries()) {
+      const name = String(steps?.at(-1));
+      if (steps === undefined || !this.#retested.has(name)) continue;
+      if (steps.some((step) => typeof step === 'number')) continue;
+      const seen = new Set(found.map((values) => values[index]));
+      const samples = before.filter((sample) => seen.has(sample));
+      // A missing field says nothing about the objects around it.
+      const mayBeMissing = steps.length > 1 && samples.some(({ length }) => length === 0);
+      if (samples.length === before.length || mayBeMissing) continue;
+      data = insert(data, steps, {
+        is: 'unknown',
+        among: { name, samples },
+        ...(origin && { origin }),
+      });
+    }
+    return data;
+  }
+}
+
+const rulesOf = ({ definition }: Node) => (definition.Choices ?? []) as readonly JsonObject[];
+
+function atomsOf(rule: JsonObject): readonly JsonObject[] {
+  const parts = rule.And ?? rule.Or ?? (isObject(rule.Not) ? [rule.Not] : undefined);
+  return Array.isArray(parts) ? (parts as JsonObject[]).flatMap(atomsOf) : [rule];
+}
+
+const operatorOf = (atom: JsonObject): string =>
+  Object.keys(atom).find((name) => /^(String|Numeric|Boolean|Timestamp|Is)/.test(name)) ?? '';
+
+/** Whether the rule compares a field with a constant in a way that samples cover. */
+const isComparison = (atom: JsonObject): boolean =>
+  /^(StringEquals|Numeric\w+(?<!Path)|BooleanEquals|Is\w+)$/.test(operatorOf(atom)) &&
+  !JSON.stringify([atom.Variable, atom[operatorOf(atom)]]).includes('${');
+
+const fieldName = ({ Variable: path }: JsonObject): string =>
+  String(definiteSteps(path)?.at(-1) ?? path);
+
+const keyOf = (atom: JsonObject): string =>
+  isComparison(atom)
+    ? String(atom.Variable)
+    : JSON.stringify([atom.Variable, atom.Condition, operatorOf(atom), atom[operatorOf(atom)]]);
+
+function samplesFor(atoms: readonly JsonObject[]): readonly Sample[] {
+  const operands = atoms.map((atom) => atom[operatorOf(atom)] as Json);
+  const uses = (pattern: RegExp): boolean => atoms.some((atom) => pattern.test(operatorOf(atom)));
+  const strings = operands.filter((one) => typeof one === 'string');
+  const numbers = operands.filter((one) => typeof one === 'number').sort((a, b) => a - b);
+  const between = numbers.map((one, index) => (one + (numbers[index + 1] ?? one + 2)) / 2);
+  const values = new Set<Json>([
+    ...strings,
+    ...(strings.length > 0 ? [`not ${strings.join(' or ')}`.slice(0, 60)] : []),
+    ...numbers.flatMap((one) => [one, one - 1]),
+    ...between,
+    ...(uses(/^Boolean/) ? [true, false] : []),
+    ...(uses(/^Is(?!Present|Null)/) ? ['example', 1, true, '2026-01-01T00:00:00Z', {}] : []),
+  ]);
+  if (values.size === 0) values.add('example');
+  const samples = [...values, null].map((value): Sample => [value]);
+  return uses(/^IsPresent/) ? [...samples, []] : samples;
+}
+
+function* combinations(lists: readonly (readonly Sample[])[]): Generator<readonly Sample[]> {
+  const [first, ...rest] = lists;
+  if (first === undefined) yield [];
+  else for (const one of first) for (const others of combinations(rest)) yield [one, ...others];
+}
+
+/** `absent` is a missing field that a rule reads before one holds. */
+function firstMatch(rules: readonly JsonObject[], sampleOf: (key: string) => Sample) {
+  let absent: string | undefined;
+  const holds = (rule: JsonObject): boolean => {
+    if (Array.isArray(rule.And)) return (rule.And as JsonObject[]).every(holds);
+    if (Array.isArray(rule.Or)) return (rule.Or as JsonObject[]).some(holds);
+    if (isObject(rule.Not)) return !holds(rule.Not);
+    const [value] = sampleOf(keyOf(rule));
+    if (!isComparison(rule)) return value === true;
+    if (value === undefined && !('IsPresent' in rule)) {
+      absent ??= keyOf(rule);
+      return false;
+    }
+    const data = value === undefined ? {} : { value };
+    return ruleHolds({ ...rule, Variable: '$.value' }, { data, context: {}, variable: () => null });
+  };
+  const index = rules.findIndex(holds);
+  return { rule: index < 0 ? undefined : index, absent };
+}
+
+/** Rules with the same target and the same output are one branch. */
+function isSameBranch(node: Node, a: number | undefined, b: number | undefined): boolean {
+  const [one, other] = [a, b].map((rule) => ({
+    next: rule === undefined ? node.next : node.choices[rule],
+    output: (rule === undefined ? node.definition : rulesOf(node)[rule])?.Output,
+  }));
+  return one?.next === other?.next && one?.output === other?.output;
+}
+
+const distinct = (node: Node, rules: readonly (number | undefined)[]) =>
+  rules.filter((rule, index) => rules.findIndex((one) => isSameBranch(node, one, rule)) === index);

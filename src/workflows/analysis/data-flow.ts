@@ -1,0 +1,227 @@
+/** The input and output processing of a state, on shapes. Whatever is not understood here is unknown. */
+import { isExpression, sourceOf } from '../data/expressions.ts';
+import { isObject, type Json, type JsonObject } from '../data/json.ts';
+import { type Step, stepsOf } from '../data/paths.ts';
+import type { Catcher } from '../semantics/errors.ts';
+import type { Graph, Node } from '../semantics/graph.ts';
+import {
+  anyArray,
+  closedObject,
+  insert,
+  lookup,
+  type Origin,
+  type Shape,
+  truncated,
+  unknown,
+  unknownFrom,
+} from './shapes.ts';
+
+/** A path that certainly matches nothing. */
+export class MissingField extends Error {
+  readonly path: string;
+  readonly holder: Shape;
+
+  constructor(path: string, holder: Shape) {
+    super(`${path} matches nothing`);
+    this.path = path;
+    this.holder = holder;
+  }
+}
+
+/** Learns what the input and the responses must contain for a path to be taken. */
+export interface Probe {
+  /** `example` is used unless something more specific is required. */
+  require(origin: Origin, example: Json): void;
+  /** Undefined removes the field. */
+  assign(origin: Origin, value: Json | undefined): void;
+}
+
+/** The steps of a path to one place in the data; undefined for any other text. */
+export function definiteSteps(path: Json | undefined): readonly Step[] | undefined {
+  if (typeof path !== 'string' || !/^\$($|[.[])/.test(path) || path.includes('${'))
+    return undefined;
+  return stepsOf(path);
+}
+
+const plainQuery = /^\$states\.(input|result|errorOutput)((?:\.[A-Za-z_]\w*)*)$/;
+const queryReference = /\$states\.(input|result)((?:\.[A-Za-z_]\w*)+)/g;
+const errorOutput = closedObject({ Error: unknown, Cause: unknown });
+
+type Bindings = Readonly<Record<string, Shape>>;
+
+export class DataFlow {
+  readonly probe: Probe | undefined;
+  readonly #hasData: boolean;
+  /** The words in all paths and expressions. Other fields are never read, and need not be tracked. */
+  readonly #read = new Set<string>();
+
+  constructor(graph: Graph, probe?: Probe) {
+    this.probe = probe;
+    this.#hasData = graph.hasData;
+    const collect = (value: Json): void => {
+      if (typeof value === 'string' && value.includes('$'))
+        for (const [word] of value.matchAll(/[\p{L}\p{N}_]+/gu)) this.#read.add(word);
+      if (typeof value !== 'object' || value === null) return;
+      for (const [name, one] of Object.entries(value))
+        if (name !== 'ResultPath') collect(one as Json);
+    };
+    for (const { definition } of graph.all.values()) {
+      const { Branches, ItemProcessor, Iterator: _, ...own } = definition;
+      collect(own);
+    }
+  }
+
+  effectiveInput({ definition, isQuery }: Node, raw: Shape): Shape {
+    if (!this.#hasData) return unknown;
+    return isQuery ? raw : this.#select(definition.InputPath, raw);
+  }
+
+  /** What a task, a branch or an iteration receives, or what a Pass produces. Throws {@link MissingField}. */
+  payload(node: Node, raw: Shape): Shape {
+    const { definition: state, isQuery, type } = node;
+    if (!this.#hasData) return unknown;
+    const input = this.effectiveInput(node, raw);
+    const fill = (template: Json): Shape =>
+      isQuery ? this.#query(template, { input }) : this.#template(template, input);
+    for (const field of ['Seconds', 'TimeoutSeconds', 'HeartbeatSeconds', 'MaxConcurrency'])
+      this.#at(state[`${field}Path`], input, field === 'Seconds' ? 1 : 60);
+    this.#at(state.TimestampPath, input, '2026-01-01T00:00:00Z');
+    for (const field of ['ErrorPath', 'CausePath']) this.#at(state[field], input);
+    if (type === 'Pass' && state.Result !== undefined) return literal(state.Result);
+    const template = state.ItemSelector ?? state.Parameters ?? state.Arguments;
+    if (type !== 'Map') return template === undefined ? input : fill(template);
+    const item = this.#item(node, input);
+    if (state.ItemBatcher !== undefined) return unknown;
+    return template === undefined ? item : fill(template);
+  }
+
+  /** `response` is the result of a task. Throws {@link MissingField}. */
+  output(node: Node, raw: Shape, rule: number | undefined, response = unknown): Shape {
+    const { definition: state, isQuery, type } = node;
+    if (!this.#hasData) return unknown;
+    const input = this.effectiveInput(node, raw);
+    const own = rule === undefined ? state : (state.Choices as readonly JsonObject[])[rule];
+    const hasResult = type === 'Task' || node.machines.length > 0;
+    const ofWork = type === 'Task' || state.ResultWriter !== undefined ? response : anyArray;
+    const result = hasResult ? ofWork : type === 'Pass' ? this.payload(node, raw) : input;
+    if (isQuery) {
+      const bindings = hasResult ? { input, result } : { input };
+      this.#query(own?.Assign ?? null, bindings);
+      return own?.Output === undefined ? result : truncated(this.#query(own.Output, bindings));
+    }
+    const { ResultSelector: selector } = state;
+    const chosen = selector === undefined ? result : this.#template(selector, result);
+    this.#template(own?.Assign ?? null, chosen);
+    const isPlaced = hasResult || type === 'Pass';
+    const placed = isPlaced ? this.#place(raw, state.ResultPath, chosen) : input;
+    return truncated(this.#select(state.OutputPath, placed));
+  }
+
+  /** The output of a state whose error was caught. Throws {@link MissingField}. */
+  caught({ isQuery }: Node, raw: Shape, { definition }: Catcher): Shape {
+    if (!this.#hasData) return unknown;
+    if (!isQuery) return truncated(this.#place(raw, definition.ResultPath, errorOutput));
+    const { Output: output } = definition;
+    if (output === undefined) return errorOutput;
+    return truncated(this.#query(output, { input: raw, errorOutput }));
+  }
+
+  #item({ definition: state, isQuery }: Node, input: Shape): Shape {
+    if (state.ItemReader !== undefined) return unknown;
+    const items = isQuery
+      ? this.#query(state.Items ?? '{% $states.input %}', { input })
+      : this.#at(state.ItemsPath ?? '$', input);
+    if (items.is !== 'unknown' || items.origin === undefined) return unknown;
+    this.probe?.require([...items.origin, 0], {});
+    return unknownFrom([...items.origin, 0]);
+  }
+
+  #place(raw: Shape, path: Json | undefined, result: Shape): Shape {
+    if (path === null) return raw;
+    const steps = definiteSteps(path ?? '$');
+    if (steps === undefined) return unknown;
+    const first = String(steps[0] ?? '');
+    const isRead = !/^\w+$/.test(first) || this.#read.has(first);
+    return insert(raw, steps, isRead ? result : undefined);
+  }
+
+  #select(path: Json | undefined, data: Shape): Shape {
+    if (path === undefined) return data;
+    return path === null ? closedObject({}) : this.#at(path, data);
+  }
+
+  #at(path: Json | undefined, data: Shape, example: Json = 'example'): Shape {
+    const steps = definiteSteps(path);
+    if (steps === undefined) {
+      // The input of the execution is also in the context object.
+      const inInput = /^\$\$\.Execution\.Input(.*)$/.exec(String(path))?.[1];
+      if (this.probe === undefined || inInput === undefined) return unknown;
+      return this.#at(`$${inInput}`, unknownFrom(['input']), example);
+    }
+    const found = lookup(data, steps);
+    if ('missingIn' in found) throw new MissingField(String(path), found.missingIn);
+    const { shape } = found;
+    if (shape.is === 'unknown' && shape.origin !== undefined && steps.length > 0)
+      this.probe?.require(shape.origin, example);
+    return shape;
+  }
+
+  #template(template: Json, data: Shape): Shape {
+    if (Array.isArray(template)) for (const one of template) this.#template(one as Json, data);
+    if (!isObject(template)) return literal(template);
+    const fields = Object.entries(template).map(([name, value]): [string, Shape] => {
+      if (!name.endsWith('.$')) return [name, this.#template(value, data)];
+      const call = /^\s*States\.(\w+)/.exec(String(value))?.[1];
+      if (call === undefined) return [name.slice(0, -2), this.#at(value, data)];
+      const args = String(value).replace(/'(?:[^'\\]|\\.)*'/g, "''");
+      for (const [, path] of args.matchAll(/[(,]\s*(\$\$?(?:\.[\w-]+|\[\d+\])+)\s*(?=[,)])/g))
+        this.#at(path, data, argumentFor(call));
+      return [name.slice(0, -2), unknown];
+    });
+    return objectOf(fields);
+  }
+
+  #query(template: Json, bindings: Bindings): Shape {
+    if (Array.isArray(template)) for (const one of template) this.#query(one as Json, bindings);
+    if (isObject(template))
+      return objectOf(
+        Object.entries(template).map(([name, one]) => [name, this.#query(one, bindings)]),
+      );
+    if (!isExpression(template)) return literal(template);
+    const source = sourceOf(template);
+    const [, root = '', path = ''] = plainQuery.exec(source) ?? [];
+    const found = lookup(bindings[root] ?? unknown, path.split('.').slice(1));
+    // JSONata maps a field over the items of an array.
+    if ('missingIn' in found && found.missingIn.is !== 'array')
+      throw new MissingField(source, found.missingIn);
+    if (this.probe !== undefined)
+      for (const [, name = '', steps = ''] of source.matchAll(queryReference)) {
+        const one = lookup(bindings[name] ?? unknown, steps.split('.').slice(1));
+        if ('shape' in one && one.shape.is === 'unknown' && one.shape.origin !== undefined)
+          this.probe.require(one.shape.origin, 'example');
+      }
+    return 'shape' in found ? found.shape : unknown;
+  }
+}
+
+const hasPlaceholder = (text: string): boolean => text.includes('${');
+
+const objectOf = (fields: readonly (readonly [string, Shape])[]): Shape =>
+  fields.some(([name]) => hasPlaceholder(name))
+    ? unknown
+    : closedObject(Object.fromEntries(fields));
+
+function literal(value: Json): Shape {
+  if (Array.isArray(value)) return anyArray;
+  if (isObject(value))
+    return objectOf(Object.entries(value).map(([name, one]) => [name, literal(one)]));
+  return typeof value === 'string' && hasPlaceholder(value) ? unknown : { is: 'scalar', value };
+}
+
+/** A value that an intrinsic function accepts. */
+function argumentFor(intrinsic: string): Json {
+  if (intrinsic.startsWith('Math')) return 1;
+  if (/^Array./.test(intrinsic)) return ['example'];
+  if (intrinsic === 'StringToJson') return '{}';
+  return intrinsic === 'JsonMerge' ? {} : 'example';
+}

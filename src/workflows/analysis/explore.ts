@@ -1,0 +1,247 @@
+/**
+ * Builds the graph of all paths with `step`. Branches share nothing until one fails, so each is followed on its own, and
+ * its ends are sent to the parent as events. Retry counters are not part of a vertex: a failure that a Retrier matches has
+ * one edge to the next attempt, and one on which it recurs until the retries are exhausted.
+ */
+import type { Failure } from '../semantics/errors.ts';
+import { type Node, nodeOf } from '../semantics/graph.ts';
+import type { Thread, WorkflowEvent } from '../semantics/protocol.ts';
+import {
+  type AbstractMachine,
+  type AbstractState,
+  callMoves,
+  type Move,
+  type Outcome,
+} from './abstract.ts';
+import type { Edge, Fault, PathGraph, Vertex } from './paths.ts';
+import { takesEffect } from './paths.ts';
+import { unknown } from './shapes.ts';
+
+/** With more shapes at one state, the data count as unknown there. */
+const maxShapes = 24;
+
+type Scope = Pick<Vertex, 'parent' | 'branch'>;
+type EdgeDetails = Omit<Edge, 'to'>;
+
+const waitMove: Move = {
+  label: (name) => `${name} is done`,
+  event: { type: 'timer', timer: 'wait' },
+};
+
+/** `mayContinue` gets the number of vertices so far. */
+export function explore(
+  machine: AbstractMachine,
+  mayContinue: (vertices: number) => boolean,
+): PathGraph {
+  return new Exploration(machine, mayContinue).result;
+}
+
+class Exploration {
+  readonly result: PathGraph;
+  readonly #machine: AbstractMachine;
+  readonly #mayContinue: (vertices: number) => boolean;
+  readonly #vertices: Vertex[] = [];
+  readonly #known = new Map<string, Vertex>();
+  readonly #states = new Map<Vertex, AbstractState>();
+  readonly #shapes = new Map<Node, number>();
+  readonly #widened = new Set<Node>();
+  /** The vertices of each machine, under the id of its parent vertex and its branch. */
+  readonly #members = new Map<string, Vertex[]>();
+  #isComplete = true;
+
+  constructor(machine: AbstractMachine, mayContinue: (vertices: number) => boolean) {
+    this.#machine = machine;
+    this.#mayContinue = mayContinue;
+    const [initial] = this.#follow({ parent: undefined, branch: 0 }, machine.start());
+    this.result = {
+      vertices: this.#vertices,
+      initial: initial as Vertex,
+      isComplete: this.#isComplete,
+      widened: this.#widened,
+    };
+  }
+
+  /** All vertices of one machine; the first is its start. */
+  #follow(scope: Scope, first: Outcome): readonly Vertex[] {
+    const members: Vertex[] = [];
+    this.#members.set(scopeKey(scope), members);
+    this.#vertexOf(scope, first);
+    for (const vertex of members) {
+      this.#isComplete &&= this.#mayContinue(this.#vertices.length);
+      if (!this.#isComplete) break;
+      if (vertex.node !== undefined) this.#expand(vertex, vertex.node);
+    }
+    return members;
+  }
+
+  #expand(from: Vertex, node: Node): void {
+    const state = this.#states.get(from) as AbstractState;
+    if (from.phase === 'children') return this.#fork(from, node, state);
+    const moves =
+      from.phase === 'input'
+        ? this.#machine.inputMoves(node, state.data[''] ?? unknown)
+        : from.phase === 'call'
+          ? callMoves(node)
+          : [waitMove];
+    for (const move of moves) {
+      const fault = faultOf(node, move);
+      this.#take(from, state, move, { from, kind: 'move', node, move, ...(fault && { fault }) });
+    }
+    if (from.phase !== 'input' && this.#machine.graph.deadline !== undefined) {
+      const to = this.#vertex({ parent: undefined, branch: 0 }, 'timed out', 'timed out');
+      connect({ from, to, kind: 'deadline', node, fault: 'deadline' });
+    }
+  }
+
+  /** Adds the edges of an event at `at`, a vertex of the state that receives it. */
+  #take(
+    at: Vertex,
+    state: AbstractState,
+    move: Pick<Move, 'event' | 'data' | 'missing'>,
+    edge: EdgeDetails,
+  ) {
+    const machine = this.#machine;
+    let outcome = machine.apply(state, move);
+    const missing = move.missing ?? outcome.missing;
+    const details = { ...edge, ...(missing && { missing, fault: 'data' as const }) };
+    const retry = outcome.commands.find((command) => command.type === 'retry');
+    if (retry !== undefined) {
+      const again = machine.apply(outcome.state, { event: { type: 'timer', timer: 'backoff' } });
+      connect({ ...details, to: this.#vertexOf(at, again), failure: retry.failure, isRetry: true });
+      const retries = edge.node.retriers.map(({ maxAttempts }) => maxAttempts);
+      outcome = machine.apply(
+        { ...state, control: { ...(state.control as Thread), retries } },
+        move,
+      );
+    }
+    const own = outcome.commands.filter(({ thread }) => thread.length === 0);
+    const failure = own.find((command) => command.type === 'state failed')?.failure;
+    const catcher = own.find((command) => command.type === 'evaluate catch')?.catcher;
+    connect({
+      ...details,
+      to: this.#vertexOf(at, outcome),
+      ...(failure && { failure }),
+      ...(catcher !== undefined && { catcher }),
+      ...(retry && { exhausts: edge.node.retriers[retry.retrier]?.maxAttempts as number }),
+    });
+  }
+
+  #fork(at: Vertex, node: Node, state: AbstractState): void {
+    const branches = node.machines.map(({ start }, branch) => {
+      const first = this.#machine.start(start, state.data[branch]);
+      const members = this.#follow({ parent: at, branch }, first);
+      connect({ from: at, to: members[0] as Vertex, kind: 'fork', node });
+      return members.filter(({ phase }) => phase === 'ended');
+    });
+    const ended = (slot: number, failure?: Failure): { event: WorkflowEvent } => ({
+      event: { type: 'child ended', slot, ...(failure && { failure }) },
+    });
+    const isTolerant = (state.control?.fork?.items.tolerated ?? 0) > 0;
+    const isFatal = ({ failure }: Vertex): boolean => failure !== undefined && !isTolerant;
+    const canJoin = branches.every((ends) => ends.some((end) => !isFatal(end)));
+    // The order in which branches succeed makes no difference.
+    let beforeLast = state;
+    for (let slot = 1; slot < branches.length; slot++)
+      beforeLast = this.#machine.apply(beforeLast, ended(slot)).state;
+    const failures = new Map<string, Vertex[]>();
+    for (const end of branches.flat()) {
+      const edge = { from: end, kind: 'join', node } as const;
+      if (isFatal(end)) {
+        this.#take(at, state, ended(end.branch, end.failure), edge);
+        // Two branches with each error are enough: every branch has a sibling among them.
+        const key = JSON.stringify(end.failure);
+        failures.set(key, [...(failures.get(key) ?? []), end].slice(0, 2));
+      } else if (canJoin) this.#take(at, beforeLast, ended(0, end.failure), edge);
+    }
+    for (const branch of branches.keys())
+      for (const ends of failures.values()) {
+        const sibling = ends.find((end) => node.type === 'Map' || end.branch !== branch);
+        if (sibling === undefined) continue;
+        const from = this.#aborted({ parent: at, branch }, node);
+        const edge = { from, kind: 'abort', node, fault: 'abort', sibling } as const;
+        if (from.in.length > 0) this.#take(at, state, ended(sibling.branch, sibling.failure), edge);
+      }
+  }
+
+  /** A branch can be cancelled right after each of its tasks. The items of a sequential Map have ended before. */
+  #aborted(scope: Scope, node: Node): Vertex {
+    const known = this.#known.get(`${scopeKey(scope)} aborted`);
+    if (known !== undefined) return known;
+    const members = this.#members.get(scopeKey(scope)) as readonly Vertex[];
+    const sources =
+      node.definition.MaxConcurrency === 1
+        ? members.filter(({ phase, failure }) => phase === 'ended' && failure === undefined)
+        : this.#within(scope).filter((vertex) => vertex.in.some(takesEffect));
+    const to = this.#vertex(scope, 'aborted', 'aborted');
+    for (const from of sources) connect({ from, to, kind: 'cancel', node });
+    return to;
+  }
+
+  #within(scope: Scope): readonly Vertex[] {
+    return (this.#members.get(scopeKey(scope)) ?? []).flatMap((parent) =>
+      parent.phase === 'children'
+        ? (parent.node as Node).machines.flatMap((_, branch) => this.#within({ parent, branch }))
+        : [parent],
+    );
+  }
+
+  #vertexOf(scope: Scope, { state, commands }: Outcome): Vertex {
+    if (state.control === null) {
+      const failure = commands.find((command) => command.type === 'end')?.failure;
+      const key = `ended ${failure?.kind} ${failure?.isHeartbeat} ${failure?.error}`;
+      return this.#vertex(scope, key, 'ended', undefined, failure);
+    }
+    const control = { ...state.control, retries: [] };
+    const node = nodeOf(this.#machine.graph, control.state);
+    const keyOf = ({ data }: AbstractState): string =>
+      JSON.stringify([control.state, control.phase, control.fork?.items.tolerated, data['']]);
+    let kept: AbstractState = { control, data: state.data };
+    if (control.phase === 'input' && !this.#known.has(`${scopeKey(scope)} ${keyOf(kept)}`)) {
+      const count = (this.#shapes.get(node) ?? 0) + 1;
+      this.#shapes.set(node, count);
+      if (count > maxShapes) {
+        this.#widened.add(node);
+        kept = { control, data: { '': unknown } };
+      }
+    }
+    const vertex = this.#vertex(scope, keyOf(kept), control.phase as Vertex['phase'], node);
+    if (!this.#states.has(vertex)) this.#states.set(vertex, kept);
+    return vertex;
+  }
+
+  #vertex(scope: Scope, key: string, phase: Vertex['phase'], node?: Node, failure?: Failure) {
+    const known = this.#known.get(`${scopeKey(scope)} ${key}`);
+    if (known !== undefined) return known;
+    const { parent, branch } = scope;
+    const id = this.#vertices.length;
+    const vertex: Vertex = {
+      id,
+      phase,
+      node,
+      parent,
+      branch,
+      out: [],
+      in: [],
+      ...(failure && { failure }),
+    };
+    this.#vertices.push(vertex);
+    this.#known.set(`${scopeKey(scope)} ${key}`, vertex);
+    this.#members.get(scopeKey(scope))?.push(vertex);
+    return vertex;
+  }
+}
+
+const scopeKey = ({ parent, branch }: Scope): string => `${parent?.id}.${branch}`;
+
+function connect(edge: Edge): void {
+  edge.from.out.push(edge);
+  edge.to.in.push(edge);
+}
+
+/** A Fail state is a decision of the author, and no fault. */
+function faultOf(node: Node, { event }: Move): Fault | undefined {
+  if (event.type === 'timer') return event.timer === 'wait' ? undefined : 'timeout';
+  if (event.type === 'failed') return node.type === 'Fail' ? undefined : 'error';
+  const isUnmatched = event.type === 'evaluated' && event.rule === undefined;
+  return node.type === 'Choice' && isUnmatched && node.next === undefined ? 'no rule' : undefined;
+}

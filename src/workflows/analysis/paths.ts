@@ -1,0 +1,148 @@
+/** The graph of all paths through a workflow, and searches in it. */
+import { postorder } from '../semantics/cycles.ts';
+import type { Failure } from '../semantics/errors.ts';
+import type { Node } from '../semantics/graph.ts';
+import type { Move } from './abstract.ts';
+import type { MissingField } from './data-flow.ts';
+
+/** One thread at one point. The graph follows one branch of a Parallel at a time, so its size is the sum of the branches. */
+export interface Vertex {
+  readonly id: number;
+  /**
+   * `input`, `call`, `wait` and `children` are phases of `node`. `ended`: a machine has ended. `timed out`: the workflow
+   * has. `aborted`: a branch is cancelled, because another one has failed.
+   */
+  readonly phase: 'input' | 'call' | 'wait' | 'children' | 'ended' | 'timed out' | 'aborted';
+  readonly node: Node | undefined;
+  /** The vertex of the Parallel or Map in which it is, and the index of the branch. */
+  readonly parent: Vertex | undefined;
+  readonly branch: number;
+  /** Of a machine that has failed. */
+  readonly failure?: Failure;
+  readonly out: Edge[];
+  readonly in: Edge[];
+}
+
+/** Something that goes wrong. `abort`: another branch or item fails. */
+export type Fault = 'error' | 'timeout' | 'data' | 'no rule' | 'deadline' | 'abort';
+
+export interface Edge {
+  readonly from: Vertex;
+  readonly to: Vertex;
+  /** `fork` enters a branch, `join` leaves one, and `cancel` leads to `aborted`. */
+  readonly kind: 'move' | 'fork' | 'join' | 'cancel' | 'abort' | 'deadline';
+  /** The state that takes the step: for `fork`, `join`, `cancel` and `abort`, the Parallel or Map. */
+  readonly node: Node;
+  readonly move?: Move;
+  readonly fault?: Fault;
+  readonly missing?: MissingField;
+  /** What `node` fails with. */
+  readonly failure?: Failure;
+  /** `node` starts another attempt. */
+  readonly isRetry?: boolean;
+  /** The retries before the failure is final. */
+  readonly exhausts?: number;
+  readonly catcher?: number;
+  /** Of an `abort`: the end of the branch that has failed. */
+  readonly sibling?: Vertex;
+}
+
+export interface PathGraph {
+  readonly vertices: readonly Vertex[];
+  readonly initial: Vertex;
+  /** False if the budget ran out. */
+  readonly isComplete: boolean;
+  /** States at which the data have too many shapes, and count as unknown. */
+  readonly widened: ReadonlySet<Node>;
+}
+
+/** Whether the task has taken effect, even if its output cannot be evaluated. */
+export const takesEffect = ({ move }: Edge): boolean => move?.event.type === 'succeeded';
+
+export const isWorkflowEnd = ({ phase, parent }: Vertex): boolean =>
+  phase === 'timed out' || (phase === 'ended' && parent === undefined);
+
+export const isFaultFree = ({ fault, kind, isRetry }: Edge): boolean =>
+  fault === undefined && kind !== 'cancel' && isRetry !== true;
+
+/**
+ * A shortest path to a goal. The search carries a flag: `follow` gives its value after an edge, or undefined for an edge
+ * that must not be taken.
+ */
+export function shortestPath(
+  from: Vertex,
+  isGoal: (vertex: Vertex, flag: boolean) => boolean,
+  follow: (edge: Edge, flag: boolean) => boolean | undefined,
+): readonly Edge[] | undefined {
+  interface Reached {
+    readonly vertex: Vertex;
+    readonly flag: boolean;
+    readonly by?: readonly [Edge, Reached];
+  }
+  const seen = new Set([2 * from.id]);
+  const queue: Reached[] = [{ vertex: from, flag: false }];
+  for (const at of queue) {
+    if (isGoal(at.vertex, at.flag)) {
+      const edges: Edge[] = [];
+      for (let by = at.by; by !== undefined; by = by[1].by) edges.push(by[0]);
+      return edges.reverse();
+    }
+    for (const edge of at.vertex.out) {
+      const flag = follow(edge, at.flag);
+      if (flag === undefined || seen.has(2 * edge.to.id + Number(flag))) continue;
+      seen.add(2 * edge.to.id + Number(flag));
+      queue.push({ vertex: edge.to, flag, by: [edge, at] });
+    }
+  }
+  return undefined;
+}
+
+/** The same, but a path with fewer kinds of faults is preferred to a shorter one. */
+export function simplestPath(
+  from: Vertex,
+  isGoal: (vertex: Vertex, flag: boolean) => boolean,
+  follow: (edge: Edge, flag: boolean) => boolean | undefined = () => false,
+): readonly Edge[] | undefined {
+  const isPlain = ({ fault, kind, isRetry }: Edge): boolean =>
+    kind !== 'cancel' && isRetry !== true && fault !== 'no rule' && fault !== 'data';
+  for (const isAllowed of [isFaultFree, isPlain, () => true]) {
+    const path = shortestPath(from, isGoal, (edge, flag) =>
+      isAllowed(edge) ? follow(edge, flag) : undefined,
+    );
+    if (path !== undefined) return path;
+  }
+  return undefined;
+}
+
+/**
+ * The least solution of a bit-vector data-flow problem: for each vertex, the union over all paths. Backwards, `transfer`
+ * gets the value at the target of the edge.
+ */
+export function solve(
+  { vertices }: PathGraph,
+  direction: 'forward' | 'backward',
+  transfer: (edge: Edge, value: bigint) => bigint,
+  initial: (vertex: Vertex) => bigint = () => 0n,
+): readonly bigint[] {
+  const isForward = direction === 'forward';
+  const values = vertices.map(initial);
+  // In this order, one pass solves a graph without loops.
+  const order = postorder(vertices, ({ out }) => out.map(({ to }) => to));
+  if (isForward) order.reverse();
+  const isStale = vertices.map(() => true);
+  for (let hasChanged = true; hasChanged; ) {
+    hasChanged = false;
+    for (const vertex of order) {
+      if (!isStale[vertex.id]) continue;
+      isStale[vertex.id] = false;
+      for (const edge of isForward ? vertex.out : vertex.in) {
+        const { id } = isForward ? edge.to : edge.from;
+        const merged = (values[id] as bigint) | transfer(edge, values[vertex.id] as bigint);
+        if (merged === values[id]) continue;
+        values[id] = merged;
+        isStale[id] = hasChanged = true;
+      }
+    }
+  }
+  return values;
+}

@@ -1,0 +1,102 @@
+/** What is known about a JSON value without running the workflow. */
+import type { Json } from '../data/json.ts';
+import type { Step } from '../data/paths.ts';
+
+/** Where an unknown value comes from: the input or a response, then a path. Only tracked while mocks are derived. */
+export type Origin = readonly Step[];
+
+/** A value that Choice rules can tell apart from the others; `[]` is a missing field. */
+export type Sample = readonly [] | readonly [Json];
+
+export type Shape =
+  | {
+      readonly is: 'unknown';
+      readonly origin?: Origin;
+      /** What an earlier Choice on the field `name` has left possible. */
+      readonly among?: { readonly name: string; readonly samples: readonly Sample[] };
+    }
+  | { readonly is: 'scalar'; readonly value: Json }
+  | { readonly is: 'array' }
+  | {
+      readonly is: 'object';
+      readonly fields: Readonly<Record<string, Shape>>;
+      /** Whether it can have other fields too. */
+      readonly isOpen: boolean;
+      readonly origin?: Origin;
+    };
+
+export const unknown: Shape = { is: 'unknown' };
+export const anyArray: Shape = { is: 'array' };
+
+export const closedObject = (fields: Readonly<Record<string, Shape>>): Shape => ({
+  is: 'object',
+  fields,
+  isOpen: false,
+});
+
+export const unknownFrom = (origin: Origin | undefined): Shape =>
+  origin === undefined ? unknown : { is: 'unknown', origin };
+
+/** Deeper levels are unknown, so that a loop that nests its data has finitely many shapes. */
+const maxDepth = 4;
+
+export function truncated(shape: Shape, depth = maxDepth): Shape {
+  if (shape.is !== 'object') return shape;
+  if (depth === 0) return unknown;
+  const fields = Object.entries(shape.fields).map(([name, one]) => [
+    name,
+    truncated(one, depth - 1),
+  ]);
+  return { ...shape, fields: Object.fromEntries(fields) };
+}
+
+export type Lookup =
+  | { readonly shape: Shape; readonly isCertain: boolean }
+  /** The value that certainly lacks the next step. */
+  | { readonly missingIn: Shape };
+
+export function lookup(root: Shape, steps: readonly Step[]): Lookup {
+  let shape = root;
+  for (const [index, step] of steps.entries()) {
+    const isField = shape.is === 'object' && typeof step === 'string';
+    if (shape.is === 'object' && isField && Object.hasOwn(shape.fields, step)) {
+      shape = shape.fields[step] as Shape;
+      continue;
+    }
+    const isPossible =
+      shape.is === 'unknown' ||
+      (shape.is === 'array' && typeof step === 'number') ||
+      (shape.is === 'object' && isField && shape.isOpen);
+    if (!isPossible) return { missingIn: shape };
+    const origin = 'origin' in shape ? shape.origin : undefined;
+    return { shape: unknownFrom(origin && [...origin, ...steps.slice(index)]), isCertain: false };
+  }
+  return { shape, isCertain: true };
+}
+
+/** The shape with `value` at the path. Without `value`, only the objects around the last step become known. */
+export function insert(target: Shape, steps: readonly Step[], value: Shape | undefined): Shape {
+  const [step, ...rest] = steps;
+  if (step === undefined) return value ?? unknown;
+  if (typeof step === 'number' || target.is === 'array' || target.is === 'scalar') return unknown;
+  const object: Shape =
+    target.is === 'object'
+      ? target
+      : { is: 'object', fields: {}, isOpen: true, ...(target.origin && { origin: target.origin }) };
+  if (value === undefined && object.isOpen && !Object.hasOwn(object.fields, step)) return object;
+  const found = lookup(object, [step]);
+  const inner = insert('shape' in found ? found.shape : closedObject({}), rest, value);
+  const fields = Object.entries({ ...object.fields, [step]: inner });
+  return { ...object, fields: Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1))) };
+}
+
+/** For a message: "an object with only Error and Cause". */
+export function describe(shape: Shape): string {
+  if (shape.is === 'array') return 'an array';
+  if (shape.is === 'scalar') return JSON.stringify(shape.value);
+  if (shape.is === 'unknown' || shape.isOpen) return 'an object';
+  const names = Object.keys(shape.fields);
+  if (names.length === 0) return 'an empty object';
+  const last = names.pop();
+  return `an object with only ${names.length === 0 ? last : `${names.join(', ')} and ${last}`}`;
+}

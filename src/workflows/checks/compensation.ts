@@ -1,0 +1,297 @@
+/**
+ * Effects that stay when they should not. The cause of a finding is the last thing that goes wrong on a path: after it,
+ * nothing else has to fail for the effect to stay.
+ */
+import { type Edge, isFaultFree, solve, takesEffect, type Vertex } from '../analysis/paths.ts';
+import type { ExecutionResult } from '../execution/execution.ts';
+import { findingOf } from '../rules/finding.ts';
+import { outlastingStates } from '../semantics/deadline.ts';
+import { isRetried, lineage, type Node, successorsOf, tasksIn } from '../semantics/graph.ts';
+import { type Candidate, countOf, groupBy, listed, namesOf, type RuleContext } from './context.ts';
+import {
+  doesWork,
+  holdsResource,
+  isNotification,
+  isReadOnly,
+  needsCompensation,
+} from './effects.ts';
+import { type Ending, Holdings } from './holdings.ts';
+import { phraseOf } from './pairs.ts';
+import { leadsTo } from './undo.ts';
+
+/** An edge after which the effects of `tasks` stay. */
+interface Leak {
+  readonly edge: Edge;
+  readonly tasks: bigint;
+  readonly ending: Ending;
+  /** The state to change. */
+  readonly place: Node;
+}
+
+/** A finding names at most so many tasks in `states`. */
+const maxNamed = 20;
+
+export class CompensationRule {
+  readonly #context: RuleContext;
+  readonly #holdings: Holdings;
+  /** Tasks that need a compensation, and have none. */
+  readonly #orphans: bigint;
+  readonly #held: readonly bigint[];
+  readonly #escaping: Readonly<Record<Ending, readonly bigint[]>>;
+
+  constructor(context: RuleContext) {
+    const { graph, compensations } = context;
+    this.#context = context;
+    const tasks = tasksIn(graph).filter(
+      (one) => compensations.of.has(one) || needsCompensation(one),
+    );
+    const holdings = new Holdings(context, tasks);
+    this.#holdings = holdings;
+    this.#orphans = holdings.tasks.where((task) => !compensations.of.has(task));
+    this.#held = holdings.held();
+    this.#escaping = {
+      failure: holdings.escaping('failure'),
+      success: holdings.escaping('success'),
+    };
+  }
+
+  /** The tasks whose effects stay after a failure on this edge. */
+  leftBy(edge: Edge): readonly Node[] {
+    return this.#holdings.tasks.members(this.#leaking(edge, 'failure') & ~this.#orphans);
+  }
+
+  findings(): readonly Candidate[] {
+    if (this.#holdings.tasks.all === 0n) return [];
+    const leaks = [...this.#afterFaults(), ...this.#byDesign()];
+    const paired = leaks
+      .map((leak) => ({ ...leak, tasks: leak.tasks & ~this.#orphans }))
+      .filter(({ tasks }) => tasks !== 0n);
+    const causes = groupBy(
+      paired,
+      ({ place, edge }) => `${edge.kind === 'deadline'} ${place.name}`,
+    );
+    return [
+      ...[...causes.values()].map((group) => this.#finding(group)),
+      ...this.#holdings.tasks.members(this.#orphans).flatMap((task) => this.#orphan(task, leaks)),
+    ];
+  }
+
+  #leaking(edge: Edge, ending: Ending): bigint {
+    const held = this.#holdings.after(edge, this.#held[edge.from.id] as bigint);
+    return held & (this.#escaping[ending][edge.to.id] as bigint);
+  }
+
+  *#afterFaults(): Generator<Leak> {
+    const { graph, edges, normal, paths } = this.#context;
+    const holdings = this.#holdings;
+    const outlasting = outlastingStates(graph);
+    const toCome = (isAllowed: (edge: Edge) => boolean) =>
+      solve(paths, 'backward', (edge, bits) =>
+        isAllowed(edge) ? bits | (takesEffect(edge) ? holdings.reversedBy(edge.node) : 0n) : 0n,
+      );
+    const reversedNext = toCome(isFaultFree);
+    for (const edge of edges) {
+      const { fault, node, from, isRetry, catcher } = edge;
+      // Other rules report data errors and a missing Default.
+      if (fault === undefined || fault === 'data' || fault === 'no rule' || isRetry === true)
+        continue;
+      if (fault === 'deadline' && !outlasting.has(node)) continue;
+      if (fault === 'abort' && !this.#canFailByItself(edge)) continue;
+      const planned = reversedNext[from.id] as bigint;
+      const isIgnored = !doesWork(node) || node.catchers[catcher ?? -1]?.next === node.next;
+      for (const ending of ['failure', 'success'] as const) {
+        let tasks = this.#leaking(edge, ending);
+        if (fault !== 'abort') tasks &= ~holdings.tasks.bit(node);
+        // A step of an error handler is only a cause if the handler would have compensated.
+        if (!normal.has(node) && fault !== 'abort') tasks &= planned;
+        if (ending === 'success' && isIgnored) tasks &= planned;
+        if (tasks !== 0n) yield* this.#placed({ edge, tasks, ending, place: node });
+      }
+    }
+  }
+
+  /** False if only a compensation can make the other branch fail: that is reported at the compensation. */
+  #canFailByItself({ sibling }: Edge): boolean {
+    return (sibling as Vertex).in.some(({ node }) => this.#holdings.reversedBy(node) === 0n);
+  }
+
+  /** An error that leaves a Parallel or Map is best caught there, unless the effect is inside it too. */
+  *#placed(leak: Leak): Generator<Leak> {
+    let { tasks, place } = leak;
+    const isOwn = leak.edge.kind === 'deadline' || this.#holdings.reversedBy(place) !== 0n;
+    for (; !isOwn && place.parent !== undefined; place = place.parent) {
+      const inside = tasks & this.#holdings.tasks.within(place.parent);
+      if (inside !== 0n) yield { ...leak, tasks: inside, place };
+      tasks &= ~inside;
+    }
+    if (tasks !== 0n) yield { ...leak, tasks, place };
+  }
+
+  /** Paths without any error that end in a Fail state, or that end while a lock or a cluster is held. */
+  *#byDesign(): Generator<Leak> {
+    const { edges, paths } = this.#context;
+    const holdings = this.#holdings;
+    const held = holdings.held(isFaultFree);
+    const resources = holdings.tasks.where(holdsResource);
+    // A Choice right after a task, or after polling it, may have found that the task did not work.
+    const untested = solve(paths, 'forward', (edge, bits) => {
+      if (!takesEffect(edge)) return isFaultFree(edge) ? bits : 0n;
+      const isPoll =
+        isReadOnly(edge.node) && /status|state|describe|poll|get/i.test(edge.node.name);
+      return isPoll ? bits : holdings.tasks.bit(edge.node);
+    });
+    const doubtful = solve(paths, 'forward', (edge, bits) =>
+      edge.node.type === 'Choice'
+        ? bits | (untested[edge.from.id] as bigint)
+        : isFaultFree(edge) && !(takesEffect(edge) && doesWork(edge.node))
+          ? bits
+          : 0n,
+    );
+    for (const edge of edges) {
+      const { node, from, to } = edge;
+      const isEnd = to.phase === 'ended' && to.parent === undefined && to.failure === undefined;
+      if (!isFaultFree(edge) || !(isEnd || (node.type === 'Fail' && edge.kind === 'move')))
+        continue;
+      const ending = isEnd ? 'success' : 'failure';
+      const staying = isEnd ? resources : (this.#escaping.failure[to.id] as bigint);
+      const tasks =
+        holdings.after(edge, held[from.id] as bigint) & staying & ~(doubtful[from.id] as bigint);
+      if (tasks !== 0n) yield { edge, tasks, ending, place: node };
+    }
+  }
+
+  #finding(leaks: readonly Leak[]): Candidate {
+    const { compensations } = this.#context;
+    const holdings = this.#holdings;
+    const leak = leaks.find(({ edge }) => edge.fault !== 'abort') ?? (leaks[0] as Leak);
+    const { edge, ending, place } = leak;
+    const tasks = holdings.tasks.members(leak.tasks);
+    const undos = [
+      ...new Set(tasks.slice(-maxNamed).map((task) => compensations.of.get(task)?.[0] as Node)),
+    ];
+    const [task, undo] = [tasks.at(-1) as Node, undos.at(-1) as Node];
+    const causes = new Set([
+      place,
+      ...leaks.map((one) => one.edge.node),
+      ...tasks.slice(-maxNamed),
+    ]);
+    const isCompensation =
+      edge.kind === 'move' && edge.fault !== undefined && holdings.reversedBy(place) !== 0n;
+    const end = ending === 'success' ? 'succeeds' : edge.kind === 'deadline' ? 'ends' : 'fails';
+    const details = {
+      states: namesOf(causes),
+      what: `${causeOf(leak)}, the workflow ${end} without compensating ${listed(namesOf(tasks))}${isCompensation ? '' : ` (${listed(namesOf(undos))} ${undos.length > 1 ? 'do' : 'does'} not run)`}`,
+    };
+    return {
+      finding: isCompensation
+        ? findingOf('failing-compensation', {
+            ...details,
+            ...this.#failingCompensation(
+              place,
+              leaks.reduce((bits, one) => bits | one.tasks, 0n),
+            ),
+          })
+        : findingOf('missing-compensation', {
+            ...details,
+            fix: fixFor(leak, undo),
+            severity: this.#severity(leak, tasks),
+          }),
+      witness: () => holdings.witness(task, edge, ending),
+      isShownBy: (execution) => this.#leaves(execution, task, ending),
+    };
+  }
+
+  #severity({ edge, place }: Leak, tasks: readonly Node[]) {
+    const { graph, compensations } = this.#context;
+    const isDue = (task: Node): boolean => leadsTo(graph, place, compensations.of.get(task) ?? []);
+    const isOwn = edge.kind === 'move' && edge.fault !== undefined;
+    // The work is complete, and only the message about it is lost.
+    if (
+      isOwn &&
+      isNotification(edge.node) &&
+      !edge.node.waitsForWorker &&
+      !tasks.some(isDue) &&
+      !leadsTo(graph, edge.node, tasksIn(graph).filter(doesWork), successorsOf)
+    )
+      return 'note';
+    // A job that was started may have ended by itself, and a guessed pair may only apply to the step's own failure.
+    const isUnsure = (task: Node): boolean =>
+      (compensations.guessed.has(task) || phraseOf(task.name).verb === 'start') && !isDue(task);
+    return tasks.every(isUnsure) ? 'warning' : 'error';
+  }
+
+  /** Something can always fail. It is a defect if nothing is done about it where the workflow does so elsewhere. */
+  #failingCompensation(undo: Node, left: bigint) {
+    const { compensations, normal } = this.#context;
+    const skipsOthers = (left & ~this.#holdings.reversedBy(undo)) !== 0n;
+    if (skipsOthers && undo.catchers.length === 0) {
+      this.#someAreCaught ??= [...compensations.of.values()]
+        .flat()
+        .some(({ catchers }) => catchers.length > 0);
+      const fix = `add a Catch for States.ALL to ${undo.name} that continues with ${undo.next ?? 'the other compensations'}`;
+      return {
+        fix,
+        severity: this.#someAreCaught ? 'error' : isRetried(undo) ? 'note' : 'warning',
+      } as const;
+    }
+    if (isRetried(undo) || undo.catchers.length > 0) return {};
+    const fix = `add a Retry to ${undo.name}, and a Catch that alerts someone`;
+    return { fix, severity: normal.has(undo) ? 'warning' : 'note' } as const;
+  }
+
+  #someAreCaught: boolean | undefined;
+
+  /** The workflow handles a later error, but nothing in it reverses the task. */
+  #orphan(task: Node, leaks: readonly Leak[]): readonly Candidate[] {
+    const bit = this.#holdings.tasks.bit(task);
+    const own = leaks.filter(
+      ({ tasks, edge }) => (tasks & bit) !== 0n && edge.fault !== undefined && doesWork(edge.node),
+    );
+    const handled = own.find(({ edge }) =>
+      lineage(edge.node).some(({ catchers }) => catchers.length > 0),
+    );
+    const leak = handled ?? own[0];
+    if (leak === undefined) return [];
+    const isSaga = this.#context.compensations.of.size > 0;
+    const finding = findingOf('missing-compensation', {
+      states: [task.name, leak.edge.node.name],
+      what: `no task compensates ${task.name}: ${causeOf(leak)}, its effect stays`,
+      fix: `add a task that reverses ${task.name} to the error path, or name it under "compensations" in the config file`,
+      severity: handled !== undefined && (isSaga || !holdsResource(task)) ? 'error' : 'warning',
+    });
+    const witness = () => this.#holdings.witness(task, leak.edge, leak.ending);
+    return [
+      { finding, witness, isShownBy: (execution) => this.#leaves(execution, task, leak.ending) },
+    ];
+  }
+
+  #leaves(execution: ExecutionResult, task: Node, ending: Ending): boolean {
+    const undos = this.#context.compensations.of.get(task) ?? [];
+    const undone = undos.reduce((sum, undo) => sum + countOf(execution, undo, 'Succeeded'), 0);
+    const { status } = execution;
+    const hasEnded = status !== 'WAITING' && (status === 'SUCCEEDED') === (ending === 'success');
+    return hasEnded && countOf(execution, task, 'Succeeded') > undone;
+  }
+}
+
+function causeOf({ edge, place }: Leak): string {
+  const { fault, node, move } = edge;
+  if (fault === 'deadline') return `if the workflow's timeout expires during ${node.name}`;
+  if (fault === 'abort')
+    return `if another ${node.type === 'Map' ? 'item' : 'branch'} of ${node.name} fails`;
+  if (fault === undefined) return `on a path without errors to ${node.name}`;
+  return `if ${move?.label(node.name)}${place === node ? '' : ` in ${place.name}`}`;
+}
+
+function fixFor({ edge, place }: Leak, { name: undo }: Node): string {
+  const { fault, node, catcher } = edge;
+  if (fault === 'deadline')
+    return `no Catch sees the workflow's timeout: limit ${node.name} so that it ends earlier, and run ${undo} then`;
+  if (fault === undefined) return `run ${undo} before ${node.name}`;
+  if (fault === 'abort')
+    return `catch the error inside each ${node.type === 'Map' ? 'item' : 'branch'}, or add a Catch to ${node.name} that compensates all of them`;
+  const target = place === node ? node.catchers[catcher ?? -1]?.next : undefined;
+  if (target !== undefined)
+    return `make the Catch of ${node.name} that leads to ${target} run ${undo}`;
+  return `add a Catch for States.ALL to ${place.name} that leads to ${undo}`;
+}

@@ -1,0 +1,90 @@
+/** What every rule gets, and words that several rules use. */
+import type { AbstractMachine } from '../analysis/abstract.ts';
+import type { Edge, PathGraph } from '../analysis/paths.ts';
+import type { ExecutionResult } from '../execution/execution.ts';
+import type { Finding } from '../rules/finding.ts';
+import type { Graph, Node } from '../semantics/graph.ts';
+import type { Compensations } from './undo.ts';
+
+export interface RuleContext {
+  readonly graph: Graph;
+  readonly machine: AbstractMachine;
+  readonly paths: PathGraph;
+  readonly edges: readonly Edge[];
+  readonly compensations: Compensations;
+  /** The states that an execution without errors can reach. */
+  readonly normal: ReadonlySet<Node>;
+  readonly isIdempotent: (task: Node) => boolean;
+}
+
+/** A finding whose counterexample is only searched for if the budget allows it. */
+export interface Candidate {
+  readonly finding: Finding;
+  readonly witness?: () => readonly Edge[] | undefined;
+  /** Whether an execution shows the defect. */
+  readonly isShownBy?: (execution: ExecutionResult) => boolean;
+}
+
+/** "A, B and C", with a count in place of the rest of a long list. */
+export function listed(names: readonly string[], limit = 5): string {
+  const shown =
+    names.length > limit
+      ? [...names.slice(0, limit - 1), `${names.length - limit + 1} more`]
+      : names;
+  return shown.length < 2 ? shown.join() : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+}
+
+export const namesOf = (nodes: Iterable<Node>): readonly string[] =>
+  [...nodes].map(({ name }) => name);
+
+/** The events of a state whose type ends in `suffix`, such as `Succeeded`. */
+export const countOf = ({ events }: ExecutionResult, { name }: Node, suffix: string): number =>
+  events.filter(({ stateName, type }) => stateName === name && type.endsWith(suffix)).length;
+
+export function groupBy<K, T>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)?.push(item);
+  }
+  return groups;
+}
+
+/** Sets of tasks as bit vectors. */
+export class TaskSet {
+  readonly #tasks: readonly Node[];
+  readonly #bits: ReadonlyMap<Node, bigint>;
+  readonly #within = new Map<Node, bigint>();
+  readonly all: bigint;
+
+  constructor(tasks: readonly Node[]) {
+    this.#tasks = tasks;
+    this.#bits = new Map(tasks.map((task, index) => [task, 1n << BigInt(index)]));
+    this.all = (1n << BigInt(tasks.length)) - 1n;
+    for (const [task, bit] of this.#bits)
+      for (let at: Node | undefined = task; at !== undefined; at = at.parent)
+        this.#within.set(at, this.within(at) | bit);
+  }
+
+  bit(task: Node): bigint {
+    return this.#bits.get(task) ?? 0n;
+  }
+
+  /** The tasks in a state, or the state itself. */
+  within(node: Node): bigint {
+    return this.#within.get(node) ?? 0n;
+  }
+
+  where(isIncluded: (task: Node) => boolean): bigint {
+    return this.#tasks.reduce(
+      (bits, task) => (isIncluded(task) ? bits | this.bit(task) : bits),
+      0n,
+    );
+  }
+
+  members(bits: bigint): readonly Node[] {
+    const digits = bits.toString(2);
+    return this.#tasks.filter((_, index) => digits[digits.length - 1 - index] === '1');
+  }
+}

@@ -1,0 +1,97 @@
+/** Retries that repeat a task which has taken effect: after a timeout, or because a Parallel or Map starts over. */
+import { type Edge, simplestPath, solve, takesEffect } from '../analysis/paths.ts';
+import { findingOf } from '../rules/finding.ts';
+import { handlerFor, isAmbiguous } from '../semantics/errors.ts';
+import { isRetried, type Node, tasksIn } from '../semantics/graph.ts';
+import { type Candidate, countOf, groupBy, listed, namesOf, type RuleContext } from './context.ts';
+import { harmsIfRepeated, isNotification } from './effects.ts';
+import { Holdings } from './holdings.ts';
+
+export function duplicateEffects(context: RuleContext): readonly Candidate[] {
+  const { graph, paths, edges, isIdempotent } = context;
+  const holdings = new Holdings(
+    context,
+    tasksIn(graph).filter((task) => isRetried(task) && !isIdempotent(task)),
+  );
+  const { tasks } = holdings;
+  const mayTakeEffect = (edge: Edge): boolean =>
+    takesEffect(edge) || (edge.from.phase === 'call' && isAmbiguous(edge.failure?.error));
+  const during = (edge: Edge, done: bigint): bigint =>
+    holdings.remaining(edge, done) | (mayTakeEffect(edge) ? tasks.bit(edge.node) : 0n);
+  // A loop that returns to the outermost retried state starts new work.
+  const after = (edge: Edge, done: bigint): bigint => {
+    const { node, to, isRetry } = edge;
+    const isLeft = isRetry !== true && to.phase === 'input' && edge.kind !== 'fork';
+    const isOutermost = node.parent === undefined || !isRetried(node.parent);
+    return isLeft && isOutermost ? during(edge, done) & ~tasks.within(node) : during(edge, done);
+  };
+  const done = solve(paths, 'forward', after);
+  const repeatedBy = (edge: Edge): bigint =>
+    during(edge, edge.node.type === 'Task' ? 0n : (done[edge.from.id] as bigint)) &
+    tasks.within(edge.node);
+  const retries = edges.filter((edge) => edge.isRetry === true && repeatedBy(edge) !== 0n);
+
+  const groups = groupBy(retries, ({ node }) => node);
+  const found = [...groups].map(([node, group]): Candidate => {
+    const all = tasks.members(group.reduce((bits, edge) => bits | repeatedBy(edge), 0n));
+    const harmful = all.filter(harmsIfRepeated);
+    const repeated = harmful.length > 0 ? harmful : all;
+    const task = repeated[0] as Node;
+    const bit = tasks.bit(task);
+    const edge = group.find((one) => (repeatedBy(one) & bit) !== 0n) as Edge;
+    const isOwn = node === task;
+    const names = listed(namesOf(repeated));
+    const finding = findingOf('duplicate-effect', {
+      states: namesOf(new Set([node, ...repeated])),
+      what: isOwn
+        ? `${names} can take effect twice: it is retried after ${edge.fault === 'timeout' ? 'a timeout' : edge.failure?.error}, when the first attempt may have worked`
+        : `${names} can take effect twice: a retry of ${node.name} runs all of its ${node.type === 'Map' ? 'items' : 'branches'} again from the start`,
+      fix: `${isOwn ? 'do not retry this error' : `move the Retry from ${node.name} to the tasks in it`}, or pass an idempotency key and list ${task.name} under "idempotent" in the config file`,
+      severity:
+        harmful.length > 0
+          ? 'error'
+          : all.every((one) => isNotification(one) && !one.waitsForWorker)
+            ? 'note'
+            : 'warning',
+    });
+    const witness = (): readonly Edge[] | undefined => {
+      const before = simplestPath(
+        paths.initial,
+        (vertex, isDone) => vertex === edge.from && (isOwn || isDone),
+        (one, isDone) => (after(one, isDone ? bit : 0n) & bit) !== 0n,
+      );
+      const again = simplestPath(
+        edge.to,
+        (_, isDone) => isDone,
+        (one) => one.node === task && takesEffect(one),
+      );
+      return before && again && [...before, edge, ...again];
+    };
+    return {
+      finding,
+      witness,
+      isShownBy: (execution) => countOf(execution, task, 'Scheduled') > 1,
+    };
+  });
+  const others = tasks
+    .members(tasks.all)
+    .filter((task) => !groups.has(task) && retriesFunctionTimeout(task));
+  return [
+    ...found,
+    ...others.map(({ name }) => ({
+      finding: findingOf('duplicate-effect', {
+        states: [name],
+        what: `${name} can take effect twice: its Retry also matches a timeout of the function (Sandbox.Timedout)`,
+        fix: `retry only named errors, or pass an idempotency key and list ${name} under "idempotent" in the config file`,
+      }),
+    })),
+  ];
+}
+
+/** A function has a timeout of its own, which the wildcards match. */
+function retriesFunctionTimeout(task: Node): boolean {
+  const { resource, retriers } = task;
+  const retrier = retriers[handlerFor(retriers, { kind: 'task', error: 'Sandbox.Timedout' })];
+  const isFunction = resource?.kind === 'function' || resource?.service === 'lambda';
+  return isFunction && (retrier?.maxAttempts ?? 0) > 0 && harmsIfRepeated(task);
+}

@@ -1,0 +1,99 @@
+/** What a task does, as far as its API action and its name say. */
+import type { Node } from '../semantics/graph.ts';
+import { apiOf } from '../semantics/resources.ts';
+import { isReadingVerb, phraseOf, wordsOf } from './pairs.ts';
+
+/** Computes a fact about a node once. */
+function cached<T>(compute: (node: Node) => T): (node: Node) => T {
+  const known = new WeakMap<Node, T>();
+  return (node) => {
+    if (!known.has(node)) known.set(node, compute(node));
+    return known.get(node) as T;
+  };
+}
+
+/** Services that run the user's own code, so that only the name of the task says what it does. */
+const generic = /^(lambda|http|apigateway|open|states|sfn|ecs|batch)$/;
+
+/** The service and the words of the API action, if they say what the task does. */
+export const callOf = cached(({ resource }) => {
+  const [service, action = ''] = (resource && apiOf(resource)) ?? [];
+  return service === undefined || generic.test(service)
+    ? undefined
+    : { service, words: wordsOf(action.replace(/^batch(?=[A-Z])/, '')) };
+});
+
+const requestOf = ({ definition }: Node): string =>
+  JSON.stringify(definition.Parameters ?? definition.Arguments ?? null);
+
+const textOf = cached(({ name }) => wordsOf(name).join(' '));
+
+export const isReadOnly = cached((node) => {
+  if (/"Method":"(GET|HEAD)"/.test(requestOf(node))) return true;
+  return isReadingVerb((callOf(node)?.words ?? wordsOf(node.name))[0]);
+});
+
+/** It sends a message, which cannot be compensated. */
+export const isNotification = cached((node) =>
+  /^(sns|ses|sesv2|sqs|events|eventbridge|logs|cloudwatch)$/.test(callOf(node)?.service ?? '')
+    ? /^(publish|send|put|emit)$/.test(callOf(node)?.words[0] ?? '')
+    : /notif|\be ?mail|\b(sms|alerts?|message|log|slack|metrics?)\b/.test(textOf(node)),
+);
+
+/** It sends a message, or records that something has failed. */
+export const isReport = cached(
+  (node) =>
+    isNotification(node) || /fail|error|dead.?letter|dlq/i.test(`${node.name} ${requestOf(node)}`),
+);
+
+export const isCleanup = cached(
+  (node) =>
+    (phraseOf(node.name).isReversing ||
+      /\b(clean\w*|teardown|tear down|restore|return|abort|compensat\w*)\b/.test(textOf(node))) &&
+    !isReadingVerb(wordsOf(node.name)[0]),
+);
+
+/** Whether the state, or a task in it, does more than clean up or report. */
+export const doesWork: (node: Node) => boolean = cached((node) =>
+  node.type === 'Task'
+    ? node.waitsForWorker || !(isReport(node) || isCleanup(node))
+    : node.machines.some(({ nodes }) => nodes.some(doesWork)),
+);
+
+const payment =
+  /^(charge|pay|payout|debit|bill|withdraw|payment$)\b|^(process|take|make|capture|collect|execute|submit|issue|send) (\w+ )?(payment|charge|payout)$/;
+
+export const movesMoney = (node: Node): boolean => !isCleanup(node) && payment.test(textOf(node));
+
+/** Its effect is meant to be reversed if the workflow fails later. */
+export const needsCompensation = (node: Node): boolean =>
+  movesMoney(node) || /^(reserve|book) /.test(textOf(node)) || holdsResource(node);
+
+/** Its effect is meant to be reversed on every path. */
+export const holdsResource = (node: Node): boolean =>
+  /^(acquire|lock)\b/.test(textOf(node)) ||
+  (callOf(node)?.service === 'elasticmapreduce' && callOf(node)?.words.join() === 'create,cluster');
+
+const idempotencyKey =
+  /"(ClientToken|ClientRequestToken|Idempotenc[ey][\w-]*|MessageDeduplicationId|ConditionExpression)(\.\$)?":(?!"States\.UUID|"\{% *\$uuid)/i;
+
+/** Whether a second call has no further effect. A compensation is assumed to have none, unless it pays money back. */
+export const isIdempotent = cached((node) => {
+  const isRelease = isCleanup(node) && !/\b(refund|credit)\b/.test(textOf(node));
+  if (isReadOnly(node) || isRelease || idempotencyKey.test(requestOf(node))) return true;
+  if (/"Method":"(PUT|DELETE)"/.test(requestOf(node))) return true;
+  const { service, words: [verb = ''] = [] } = callOf(node) ?? {};
+  if (service === undefined || isNotification(node) || /^(kinesis|firehose)$/.test(service))
+    return false;
+  if (verb === 'update') return !/\bADD |list_append| [+-] /.test(requestOf(node));
+  return /^(put|write|copy|delete|tag|untag|set|modify|stop|terminate|enable|disable)$/.test(verb);
+});
+
+/** Whether a second call is known to do harm, and not merely to repeat work. */
+export const harmsIfRepeated = (node: Node): boolean =>
+  movesMoney(node) ||
+  /^(transfer|deposit|credit|ship|book|reserve|purchase|buy|sell|increment|decrement|deduct)\b|^(place|create|submit) (order|invoice|shipment|booking|payment)$/.test(
+    textOf(node),
+  ) ||
+  (callOf(node)?.service === 'dynamodb' && callOf(node)?.words[0] === 'update') ||
+  callOf(node)?.words.join() === 'run,instances';

@@ -1,0 +1,240 @@
+/** Timeouts and Catchers that are missing, or that cannot work. */
+import { type Edge, simplestPath } from '../analysis/paths.ts';
+import { findingOf } from '../rules/finding.ts';
+import { reachableFrom } from '../semantics/cycles.ts';
+import { type Failure, handlerFor, otherError } from '../semantics/errors.ts';
+import {
+  handlerLevels,
+  lineage,
+  type Machine,
+  type Node,
+  nodeOf,
+  nodesWithin,
+  successorsOf,
+  targetsOf,
+} from '../semantics/graph.ts';
+import { type Candidate, countOf, groupBy, listed, namesOf, type RuleContext } from './context.ts';
+import { doesWork, isCleanup } from './effects.ts';
+import { reachableStates } from './undo.ts';
+
+/** A path from the start through an edge. */
+export const through =
+  ({ paths }: RuleContext, edge: Edge) =>
+  (): readonly Edge[] | undefined => {
+    const before = simplestPath(paths.initial, (vertex) => vertex === edge.from);
+    return before && [...before, edge];
+  };
+
+/** The first matching edge of each state. */
+const firstEdges = ({ edges }: RuleContext, matches: (edge: Edge) => boolean): readonly Edge[] =>
+  [...groupBy(edges.filter(matches), ({ node }) => node).values()].map(([first]) => first as Edge);
+
+const isCaught = (node: Node, failure: Failure): boolean =>
+  handlerLevels(node).some(({ catchers }) => handlerFor(catchers, failure) >= 0);
+
+/** Whether a distributed Map around the state goes on, or handles it, when an item fails. */
+const isContained = (node: Node): boolean =>
+  lineage(node).some(
+    (one) =>
+      one !== node &&
+      one.isDistributed &&
+      (one.catchers.length > 0 ||
+        Object.keys(one.definition).some((field) => field.startsWith('Tolerated'))),
+  );
+
+const hasNoLimit = ({ timeout, heartbeat }: Node): boolean =>
+  timeout === undefined && heartbeat === undefined;
+
+const timeoutNames = ['States.Timeout', 'States.HeartbeatTimeout'];
+
+export function unboundedWaits(context: RuleContext): readonly Candidate[] {
+  const calls = firstEdges(context, ({ to, node }) => to.phase === 'call' && hasNoLimit(node));
+  return calls.flatMap((edge): readonly Candidate[] => {
+    const { node } = edge;
+    const { name, waitsForWorker, resource } = node;
+    if (waitsForWorker && context.graph.deadline === undefined) {
+      const finding = findingOf('unbounded-wait', {
+        states: [name],
+        what: `${name} waits forever if its response is lost: neither it nor the workflow has a timeout`,
+        fix: `set TimeoutSeconds or HeartbeatSeconds on ${name}, and catch States.Timeout`,
+      });
+      return [
+        {
+          finding,
+          witness: through(context, edge),
+          isShownBy: ({ status }) => status === 'WAITING',
+        },
+      ];
+    }
+    const dead = node.catchers.find(({ errors }) =>
+      errors.every((error) => timeoutNames.includes(error)),
+    );
+    if (dead === undefined || !(waitsForWorker || resource?.action?.includes('.sync') === true))
+      return [];
+    const finding = findingOf('ineffective-catch', {
+      states: [name],
+      what: `${name} catches ${dead.errors[0]} but has no timeout, so that it never continues with ${dead.next}`,
+      fix: `set TimeoutSeconds or HeartbeatSeconds on ${name}; no Catch sees the timeout of the workflow`,
+    });
+    return [{ finding }];
+  });
+}
+
+/** A Wait that the workflow's timeout always interrupts. */
+export function overlongWaits(context: RuleContext): readonly Candidate[] {
+  const limit = context.graph.deadline?.seconds ?? Number.POSITIVE_INFINITY;
+  const isOverlong = ({ kind, node }: Edge): boolean =>
+    kind === 'deadline' && (node.wait?.seconds ?? 0) > limit;
+  return firstEdges(context, isOverlong).map((edge) => {
+    const { name, wait } = edge.node;
+    const finding = findingOf('wait-exceeds-timeout', {
+      states: [name],
+      what: `${name} waits ${wait?.seconds} s, but the workflow times out after ${limit} s`,
+    });
+    return {
+      finding,
+      witness: through(context, edge),
+      isShownBy: ({ status }) => status === 'TIMED_OUT',
+    };
+  });
+}
+
+export function uncaughtTimeouts(context: RuleContext): readonly Candidate[] {
+  const isUncaught = ({ fault, node, failure, isRetry }: Edge): boolean =>
+    fault === 'timeout' &&
+    isRetry !== true &&
+    node.catchers.length > 0 &&
+    !isCaught(node, failure as Failure) &&
+    !isContained(node);
+  return firstEdges(context, isUncaught).map((edge) => {
+    const { name, catchers, waitsForWorker } = edge.node;
+    const isWildcard = catchers.some(({ errors }) => errors.includes('States.TaskFailed'));
+    const finding = findingOf('uncaught-timeout', {
+      states: [name],
+      what: `if ${edge.move?.label(name)}, the workflow fails without running its error handling: ${isWildcard ? 'States.TaskFailed does not match' : 'no Catch matches'} States.Timeout`,
+      fix: `add States.Timeout to a Catch of ${name}`,
+      severity: isWildcard || waitsForWorker ? 'error' : 'warning',
+    });
+    return {
+      finding,
+      witness: through(context, edge),
+      isShownBy: ({ error }) => error === 'States.Timeout',
+    };
+  });
+}
+
+/** A state without a Catch among states that all send their errors to a handler. */
+export function missingCatches(context: RuleContext): readonly Candidate[] {
+  const { graph, normal } = context;
+  const failure: Failure = { kind: 'task', error: otherError };
+  const failing = new Map(
+    firstEdges(
+      context,
+      (edge) =>
+        edge.failure !== undefined &&
+        edge.isRetry !== true &&
+        edge.fault !== 'data' &&
+        edge.node.type !== 'Choice',
+    ).map((edge) => [edge.node, edge]),
+  );
+  const machines: readonly Machine[] = [
+    graph,
+    ...[...graph.all.values()].flatMap((node) => node.machines),
+  ];
+  return machines.flatMap(({ nodes }) => {
+    const steps = nodes.filter((node) => normal.has(node) && doesWork(node) && failing.has(node));
+    const bare = steps.filter((node) => node.catchers.length === 0);
+    const handlers = groupBy(
+      steps,
+      ({ catchers }) => catchers[handlerFor(catchers, failure)]?.next,
+    );
+    handlers.delete(undefined);
+    const [handler, users = []] =
+      [...handlers].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+    if (handler === undefined || bare.length > 2 || users.length < bare.length) return [];
+    const after = [
+      ...reachableFrom([nodeOf(graph, handler)], (node) =>
+        successorsOf(node).map((name) => nodeOf(graph, name)),
+      ),
+    ];
+    const tasks = nodesWithin({ start: handler, nodes: after }).filter(
+      ({ type }) => type === 'Task',
+    );
+    // A handler that resumes the work, or does it another way, belongs to the steps that use it.
+    const endsInFailure = after.some(({ type }) => type === 'Fail');
+    if (after.some((node) => doesWork(node) && (normal.has(node) || !endsInFailure))) return [];
+    return (
+      bare
+        .filter((node) => !isCaught(node, failure) && !isContained(node))
+        // Before the first step there is nothing to clean up.
+        .filter((node) => node !== firstOf(normal, steps) || !tasks.some(isCleanup))
+        .map((node): Candidate => {
+          const finding = findingOf('missing-catch', {
+            states: [node.name],
+            what: `if ${node.name} fails, ${handler} does not run, although ${listed(namesOf(users), 3)} ${users.length > 1 ? 'send their' : 'sends its'} errors there`,
+            fix: `add a Catch for States.ALL to ${node.name} that leads to ${handler}`,
+            severity: tasks.length === 0 ? 'note' : bare.length === 1 ? 'error' : 'warning',
+          });
+          const witness = through(context, failing.get(node) as Edge);
+          return {
+            finding,
+            witness,
+            isShownBy: (execution) => countOf(execution, node, 'Failed') > 0,
+          };
+        })
+    );
+  });
+}
+
+const firstOf = (order: ReadonlySet<Node>, nodes: readonly Node[]): Node | undefined =>
+  [...order].find((node) => nodes.includes(node));
+
+/** `leftBy` gives the tasks that stay uncompensated after an edge. */
+export function missingDefaults(
+  context: RuleContext,
+  leftBy: (edge: Edge) => readonly Node[],
+): readonly Candidate[] {
+  return firstEdges(context, ({ fault, node }) => fault === 'no rule' && !isContained(node)).map(
+    (edge) => {
+      const { name } = edge.node;
+      const left = namesOf(leftBy(edge));
+      const finding = findingOf('missing-default', {
+        states: [name],
+        what: `${name} has no Default: if none of its rules holds, the workflow fails with States.Runtime, which no Catch matches${left.length > 0 ? `, without compensating ${listed(left)}` : ''}`,
+        fix: `add a Default to ${name}`,
+        ...(left.length > 0 && { severity: 'warning' }),
+      });
+      return {
+        finding,
+        witness: through(context, edge),
+        isShownBy: ({ cause }) => cause?.startsWith(`No rule of ${name}`) === true,
+      };
+    },
+  );
+}
+
+/** One finding for each group of states that only lead to each other. */
+export function unreachableStates({ graph }: RuleContext): readonly Candidate[] {
+  const reached = new Set(reachableStates(graph));
+  const targets = (node: Node) => targetsOf(node).map((name) => nodeOf(graph, name));
+  const lost = [...graph.all.values()].filter(
+    (node) => !reached.has(node) && (node.parent === undefined || reached.has(node.parent)),
+  );
+  const entered = new Set(lost.flatMap(targets));
+  return [...lost.filter((node) => !entered.has(node)), ...lost].flatMap((root) => {
+    if (reached.has(root)) return [];
+    const group = reachableFrom([root], (node) => targets(node).filter((one) => !reached.has(one)));
+    for (const node of group) reached.add(node);
+    const [, ...others] = namesOf(group);
+    const finding = findingOf('unreachable', {
+      states: namesOf(group),
+      what: `no state leads to ${root.name}${others.length > 0 ? `, and so none to ${listed(others)}` : ''}`,
+      // Step Functions rejects such a definition.
+      ...(graph.hasData && {
+        severity: 'error',
+        fix: `add the Next or Catch that should lead to ${root.name}, or remove it`,
+      }),
+    });
+    return [{ finding }];
+  });
+}

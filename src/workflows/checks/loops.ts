@@ -1,0 +1,83 @@
+/** Loops that can never be left, and loops that only the data end. */
+import {
+  type Edge,
+  isFaultFree,
+  shortestPath,
+  simplestPath,
+  type Vertex,
+} from '../analysis/paths.ts';
+import { findingOf } from '../rules/finding.ts';
+import { cyclesOf } from '../semantics/cycles.ts';
+import { lineage, loopsOf, type Node, nodeOf, successorsOf } from '../semantics/graph.ts';
+import { type Candidate, countOf, listed, namesOf, type RuleContext } from './context.ts';
+
+export function loopFindings(context: RuleContext): readonly Candidate[] {
+  const { graph } = context;
+  const infinite = infiniteLoops(context);
+  if (graph.deadline !== undefined) return infinite;
+  const known = new Set(infinite.flatMap(({ finding }) => finding.states));
+  const unbounded = loopsOf(graph)
+    .filter((loop) => !loop.some(({ name }) => known.has(name)) && !loop.some(countsRounds))
+    .map((loop) => {
+      const states = namesOf(loop);
+      const what = `${listed(states)} can repeat without a limit, and the workflow has no timeout`;
+      return { finding: findingOf('unbounded-loop', { states, what }) };
+    });
+  return [...infinite, ...unbounded];
+}
+
+/** A Choice that compares numbers by size is taken for a loop counter. */
+const countsRounds = ({ definition: { Choices: rules } }: Node): boolean =>
+  /"Numeric(Less|Greater)|"NumericEqualsPath|"Condition":"[^"]*[<>]/.test(
+    JSON.stringify(rules ?? null),
+  );
+
+/** Cycles that only an error can end. */
+function infiniteLoops({ graph, paths }: RuleContext): readonly Candidate[] {
+  if (!paths.isComplete) return [];
+  const regular = ({ out }: Vertex): readonly Edge[] => out.filter(isFaultFree);
+  const found = new Map<string, Candidate>();
+  for (const cycle of cyclesOf(paths.vertices, (vertex) => regular(vertex).map(({ to }) => to))) {
+    const members = new Set(cycle);
+    if (cycle.some((vertex) => regular(vertex).some(({ to }) => !members.has(to)))) continue;
+    const nodes = new Set(cycle.flatMap(({ node }) => node ?? []));
+    const stuck = [...nodes].find((node) =>
+      successorsOf(node).some((name) => !nodes.has(nodeOf(graph, name))),
+    );
+    const first = stuck ?? ([...nodes][0] as Node);
+    // Without a Choice, an error or the failure of another branch may be the intended exit.
+    const isExitPlanned =
+      [...nodes].some((node) => lineage(node).some(({ catchers }) => catchers.length > 0)) ||
+      cycle.some(({ out }) => out.some(({ fault }) => fault === 'no rule'));
+    const isRaced = lineage(first).some(
+      ({ machines, catchers }) => machines.length > 1 && catchers.length > 0,
+    );
+    if (isRaced || (stuck === undefined && isExitPlanned)) continue;
+    const states = namesOf(new Set([first, ...nodes]));
+    const finding = findingOf('infinite-loop', {
+      states,
+      what: `${listed(states)} ${states.length > 1 ? 'repeat' : 'repeats'} forever: ${stuck === undefined ? 'the loop has no exit' : `nothing in the loop changes the data that ${stuck.name} tests`}`,
+      ...(stuck && { fix: `update the field that ${stuck.name} tests inside the loop` }),
+      // A loop that calls tasks and has no Choice may be meant to run until it is stopped.
+      ...(stuck === undefined &&
+        [...nodes].some(({ type }) => type === 'Task') && { severity: 'warning' }),
+    });
+    const witness = (): readonly Edge[] | undefined => {
+      const stem = simplestPath(paths.initial, (vertex) => members.has(vertex));
+      const entry = stem?.at(-1)?.to ?? paths.initial;
+      const round = shortestPath(
+        entry,
+        (vertex, hasLeft) => hasLeft && vertex === entry,
+        (edge) => isFaultFree(edge) || undefined,
+      );
+      return stem && round && [...stem, ...round];
+    };
+    if (!found.has(first.name))
+      found.set(first.name, {
+        finding,
+        witness,
+        isShownBy: (execution) => countOf(execution, first, 'Entered') > 5,
+      });
+  }
+  return [...found.values()];
+}

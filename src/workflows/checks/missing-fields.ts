@@ -1,0 +1,75 @@
+/** Paths that cannot match, most often because a Catch has replaced the input with the error. */
+import type { Edge } from '../analysis/paths.ts';
+import { describe } from '../analysis/shapes.ts';
+import { findingOf } from '../rules/finding.ts';
+import { reachableFrom } from '../semantics/cycles.ts';
+import type { Node } from '../semantics/graph.ts';
+import { type Candidate, groupBy, listed, namesOf, type RuleContext } from './context.ts';
+import { through } from './handlers.ts';
+
+/** `leftBy` gives the tasks that stay uncompensated after an edge. */
+export function missingFields(
+  context: RuleContext,
+  leftBy: (edge: Edge) => readonly Node[],
+): readonly Candidate[] {
+  const failing = context.edges.filter(
+    ({ missing, isRetry }) => missing !== undefined && isRetry !== true,
+  );
+  return [...groupBy(failing, ({ node }) => node)].map(([node, edges]) => {
+    const origins = edges.map((edge) => ({ edge, ...originOf(edge) }));
+    const { edge, catches, isCertain } =
+      origins.find((one) => one.isCertain) ?? (origins[0] as (typeof origins)[number]);
+    const { path, holder } = edge.missing as NonNullable<Edge['missing']>;
+    const catching = [...new Set(catches.map((one) => one.node))];
+    const [first] = catches;
+    const replaces = first !== undefined && replacesInput(first);
+    const when = first === undefined ? '' : `after the Catch of ${listed(namesOf(catching), 3)}, `;
+    const left = namesOf(leftBy(edge));
+    const error = node.isQuery ? 'States.QueryEvaluationError' : 'States.Runtime';
+    const finding = findingOf('missing-field', {
+      states: namesOf(new Set([...(replaces ? catching : []), node])),
+      what: `${when}${node.name} reads ${path} from ${describe(holder)}, and fails with ${error}${left.length > 0 ? ` without compensating ${listed(left)}` : ''}`,
+      fix: replaces
+        ? `keep the input in the Catch of ${first.node.name}: ${first.node.isQuery ? `set Output to {% $merge([$states.input, {'error': $states.errorOutput}]) %}` : 'set "ResultPath": "$.error"'}`
+        : `give ${node.name} data that contain ${path} on this path, or read another field`,
+      ...(!isCertain && { severity: 'warning' }),
+    });
+    return {
+      finding,
+      witness: through(context, edge),
+      isShownBy: (execution) =>
+        execution.events.some(
+          (event) => event.error === error && event.cause?.includes(path) === true,
+        ),
+    };
+  });
+}
+
+const replacesInput = ({ node, catcher = -1 }: Edge): boolean => {
+  const { ResultPath: path = '$', Output: output } = node.catchers[catcher]?.definition ?? {};
+  return path === '$' && output === undefined;
+};
+
+/**
+ * The Catchers that lead to the edge, unless a path without one does too. The failure is certain unless a Choice that
+ * could go another way stands between it and every Catcher or the start: its condition may rule the path out.
+ */
+function originOf({ from }: Edge): {
+  readonly catches: readonly Edge[];
+  readonly isCertain: boolean;
+} {
+  const isRegular = ({ catcher, isRetry }: Edge): boolean =>
+    catcher === undefined && isRetry !== true;
+  const isForced = (edge: Edge): boolean =>
+    isRegular(edge) && (edge.node.type !== 'Choice' || edge.from.out.length === 1);
+  const before = (isTaken: (edge: Edge) => boolean) => [
+    ...reachableFrom([from], (vertex) => vertex.in.filter(isTaken).map((edge) => edge.from)),
+  ];
+  const isSource = ({ id, in: edges }: Edge['from']) =>
+    id === 0 || edges.some(({ catcher }) => catcher !== undefined);
+  const region = before(isRegular);
+  const catches = region.some(({ id }) => id === 0)
+    ? []
+    : region.flatMap((vertex) => vertex.in.filter(({ catcher }) => catcher !== undefined));
+  return { catches, isCertain: before(isForced).some(isSource) };
+}

@@ -1,0 +1,113 @@
+/** Collects the responses and the fields that a path needs, and writes them as the files for `--mocks` and `--input`. */
+import type { Probe } from '../analysis/data-flow.ts';
+import type { Origin } from '../analysis/shapes.ts';
+import type { Json, JsonObject } from '../data/json.ts';
+import { groupBy } from './context.ts';
+
+type Response = 'return' | 'never' | { readonly error: string };
+type Tree = Record<string | number, unknown>;
+
+/** More retries than this are not scripted, and the reproduction fails its test. */
+const maxResponses = 2000;
+
+const isTree = (value: unknown): value is Tree => typeof value === 'object' && value !== null;
+
+export class MockWriter implements Probe {
+  needsTwoItems = false;
+  readonly #responses: {
+    readonly task: string;
+    readonly response: Response;
+    readonly id: string;
+  }[] = [];
+  /** The input, and each result under its id. */
+  readonly #values: Tree = Object.create(null);
+
+  get length(): number {
+    return this.#responses.length;
+  }
+
+  /** Returns the origin of the result. */
+  respond(task: string, response: Response): Origin {
+    const id = `response ${this.length}`;
+    this.#responses.push({ task, response, id });
+    return [id];
+  }
+
+  /** Repeats the responses from `first` on, for each retry. */
+  repeat(first: number, retries: number): void {
+    const attempt = this.#responses.slice(first);
+    if (attempt.length === 0 || attempt.length * retries > maxResponses) return;
+    for (let count = 0; count < retries; count++) this.#responses.push(...attempt);
+  }
+
+  require(origin: Origin, example: Json): void {
+    const [holder, key] = this.#holderOf(origin);
+    if (holder[key] === undefined || holder[key] === 'example')
+      holder[key] = structuredClone(example);
+  }
+
+  assign(origin: Origin, value: Json | undefined): void {
+    const [holder, key] = this.#holderOf(origin);
+    if (value === undefined) delete holder[key];
+    else holder[key] = structuredClone(value);
+  }
+
+  written(): { readonly mocks: Json; readonly input: Json } {
+    const scripts = [...groupBy(this.#responses, ({ task }) => task)].map(([task, calls]) => {
+      // Nothing on the path reads the last result, so an earlier one of the task fits the later states better.
+      const last = this.#responses.at(-1)?.id;
+      const known = calls.findLast(({ id }) => this.#values[id] !== undefined)?.id;
+      const outcomes = calls.map(({ response, id }): JsonObject => {
+        if (response === 'return')
+          return { Return: this.#valueOf(id === last ? (known ?? id) : id) };
+        return response === 'never'
+          ? { NoResponse: true }
+          : { Throw: { Error: response.error, Cause: 'injected' } };
+      });
+      // Later calls succeed.
+      return [
+        task,
+        ranges([...outcomes, outcomes.findLast((one) => 'Return' in one) ?? { Return: {} }]),
+      ] as const;
+    });
+    const testCase = Object.fromEntries(scripts.map(([task]) => [task, task]));
+    const mocks = {
+      StateMachines: { workflow: { TestCases: { finding: testCase } } },
+      MockedResponses: Object.fromEntries(scripts),
+    };
+    return { mocks, input: this.#valueOf('input') };
+  }
+
+  #valueOf(id: string): Json {
+    const doubled = (_: string, value: unknown): unknown =>
+      this.needsTwoItems && Array.isArray(value) && value.length === 1
+        ? [value[0], value[0]]
+        : value;
+    return JSON.parse(JSON.stringify(this.#values[id] ?? {}, doubled)) as Json;
+  }
+
+  #holderOf(origin: Origin): readonly [Tree, string | number] {
+    let holder = this.#values;
+    for (const [index, key] of origin.slice(0, -1).entries()) {
+      const isList = typeof origin[index + 1] === 'number';
+      const inner = Object.hasOwn(holder, key) ? holder[key] : undefined;
+      if (key === '__proto__') return [{}, key];
+      if (!isTree(inner) || Array.isArray(inner) !== isList) holder[key] = isList ? [] : {};
+      holder = holder[key] as Tree;
+    }
+    return [holder, origin.at(-1) as string | number];
+  }
+}
+
+/** Equal outcomes in a row share a key. The last one applies to all further calls. */
+function ranges(outcomes: readonly JsonObject[]): JsonObject {
+  const script: Record<string, JsonObject> = {};
+  let first = 0;
+  for (const [index, outcome] of outcomes.entries()) {
+    if (JSON.stringify(outcome) === JSON.stringify(outcomes[index + 1])) continue;
+    const last = index === outcomes.length - 1 ? 99_999 : index;
+    script[first === last ? first : `${first}-${last}`] = outcome;
+    first = index + 1;
+  }
+  return script;
+}

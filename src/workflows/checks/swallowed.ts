@@ -1,0 +1,88 @@
+/** Errors that a wildcard catches, after which the workflow succeeds and its output does not show them. */
+import { type Edge, isFaultFree, simplestPath } from '../analysis/paths.ts';
+import { findingOf } from '../rules/finding.ts';
+import { reachableFrom } from '../semantics/cycles.ts';
+import type { Catcher } from '../semantics/errors.ts';
+import { type Node, nodeOf, successorsOf } from '../semantics/graph.ts';
+import { type Candidate, countOf, groupBy, type RuleContext } from './context.ts';
+import { doesWork, isCleanup, isReport } from './effects.ts';
+import { afterCatcher, afterState, type Places } from './error-places.ts';
+import { through } from './handlers.ts';
+
+export function swallowedErrors(context: RuleContext): readonly Candidate[] {
+  const { graph, edges, normal } = context;
+  if (!graph.hasData) return [];
+  const idle = [...graph.all.values()].filter((node) => !doesWork(node) && node.type !== 'Fail');
+  const predecessors = groupBy(
+    idle.flatMap((node) => successorsOf(node).map((next) => ({ node, next }))),
+    ({ next }) => next,
+  );
+  const quiet = reachableFrom(idle.filter(isLast), ({ name }) =>
+    (predecessors.get(name) ?? []).map(({ node }) => node),
+  );
+
+  /** The last state of a path on which no other task does the work, and the error is no longer in the data. */
+  const silentEnd = (catcher: Catcher) => {
+    const seen = new Set<string>();
+    const queue: { node: Node; places: Places; reporter?: Node | undefined }[] = [
+      { node: nodeOf(graph, catcher.next), places: afterCatcher(catcher.definition) },
+    ];
+    for (const { node, places: before, reporter: earlier } of queue) {
+      const key = JSON.stringify([
+        node.name,
+        before.map((place) => place.slice(0, 4)),
+        earlier?.name,
+      ]);
+      if (!quiet.has(node) || seen.has(key) || before.length > 50) continue;
+      seen.add(key);
+      const places = afterState(node.definition, before, !normal.has(node));
+      const reporter = node.type === 'Task' && isReport(node) && !isCleanup(node) ? node : earlier;
+      const isReported = node.parent !== undefined && reporter !== undefined;
+      if (isLast(node) && places.length === 0 && !isReported) return { end: node, reporter };
+      for (const next of successorsOf(node))
+        queue.push({ node: nodeOf(graph, next), places, reporter });
+    }
+    return undefined;
+  };
+
+  // An error that the Catcher names is a result that the author expects.
+  const isUnexpected = ({ node, catcher = -1, failure, fault }: Edge): boolean =>
+    fault !== 'abort' &&
+    doesWork(node) &&
+    node.catchers[catcher]?.errors.includes(failure?.error ?? '') === false &&
+    failure?.isHeartbeat !== true;
+  return [...groupBy(edges.filter(isUnexpected), ({ node }) => node)].flatMap(([node, [edge]]) => {
+    if (edge === undefined) return [];
+    const { end, reporter } = silentEnd(node.catchers[edge.catcher as number] as Catcher) ?? {};
+    if (end === undefined) return [];
+    const after = simplestPath(
+      edge.to,
+      ({ phase }, isPast) => isPast && phase === 'ended',
+      (one) => (isFaultFree(one) ? one.node === end : undefined),
+    );
+    if (after === undefined) return [];
+    const finding = findingOf('swallowed-error', {
+      states: [node.name],
+      what:
+        node.parent === undefined
+          ? `if ${node.name} fails, the execution still succeeds, and its output does not show the error${reporter === undefined ? '' : `; only ${reporter.name} reports it`}`
+          : `if ${node.name} fails, ${node.parent.name} continues as if it had succeeded, and nothing reports the error`,
+      fix: `end the error path with a Fail state after ${end.name}, or keep the error in the output`,
+      ...(reporter !== undefined && { severity: 'note' }),
+    });
+    const witness = (): readonly Edge[] | undefined => {
+      const before = through(context, edge)();
+      return before && [...before, ...after];
+    };
+    return [
+      {
+        finding,
+        witness,
+        isShownBy: (execution) =>
+          execution.status === 'SUCCEEDED' && countOf(execution, end, 'Exited') > 0,
+      },
+    ];
+  });
+}
+
+const isLast = ({ type, next }: Node): boolean => next === undefined && type !== 'Choice';

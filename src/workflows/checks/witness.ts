@@ -1,0 +1,155 @@
+/** A path as a counterexample: its steps in words, and the input and the mocks with which the executor takes it. */
+import type { AbstractMachine } from '../analysis/abstract.ts';
+import { DataFlow, MissingField } from '../analysis/data-flow.ts';
+import { type Edge, simplestPath, takesEffect, type Vertex } from '../analysis/paths.ts';
+import { type Shape, unknown, unknownFrom } from '../analysis/shapes.ts';
+import type { Json } from '../data/json.ts';
+import { type Catcher, otherError } from '../semantics/errors.ts';
+import type { Node } from '../semantics/graph.ts';
+import { MockWriter } from './mock-writer.ts';
+
+export interface Witness {
+  readonly story: readonly string[];
+  readonly path: readonly string[];
+  readonly reproduction: { readonly mocks: Json; readonly input: Json };
+}
+
+/** A Parallel or Map that the path has entered. */
+interface Entered {
+  readonly vertex: Vertex;
+  readonly input: Shape;
+  readonly firstResponse: number;
+  readonly firstStep: number;
+}
+
+interface Step {
+  readonly words: (name: string) => string;
+  readonly name: string;
+}
+
+export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Witness {
+  const mocks = new MockWriter();
+  const flow = new DataFlow(machine.graph, mocks);
+  const path = new Set<string>();
+
+  const attempt = (evaluate: () => Shape): Shape => {
+    try {
+      return evaluate();
+    } catch (error) {
+      if (error instanceof MissingField) return unknown;
+      throw error;
+    }
+  };
+
+  /** Follows a branch that the path itself does not enter, to one of its ends. */
+  const sibling = ({ vertex, input }: Entered, branch: number, isEnd: (end: Vertex) => boolean) => {
+    const first = vertex.out.find(({ kind, to }) => kind === 'fork' && to.branch === branch)?.to;
+    const found =
+      first && simplestPath(first, isEnd, ({ to }) => (isInside(to, vertex) ? false : undefined));
+    return follow(
+      found ?? [],
+      attempt(() => flow.payload(vertex.node as Node, input)),
+    );
+  };
+
+  const follow = (taken: readonly Edge[], initial: Shape): Step[] => {
+    const steps: Step[] = [];
+    const stack: Entered[] = [];
+    let data = initial;
+    for (const edge of taken) {
+      const { kind, node, from, to, move, failure, exhausts = 0 } = edge;
+      const { name } = node;
+      const say = (words: Step['words']) => steps.push({ words, name });
+      let response = unknown;
+      let firstResponse = mocks.length;
+      path.add(name);
+      if (kind === 'fork') {
+        stack.push({ vertex: from, input: data, firstResponse, firstStep: steps.length });
+        data = attempt(() => flow.payload(node, data));
+        continue;
+      }
+      if (kind === 'cancel') {
+        while (stack.at(-1)?.vertex !== to.parent) stack.pop();
+        continue;
+      }
+      if (kind === 'deadline') {
+        if (from.phase === 'call') mocks.respond(name, 'never');
+        say((own) => `the workflow times out during ${own}`);
+      } else if (move === undefined) {
+        const entered = stack.pop() as Entered;
+        ({ input: data, firstResponse } = entered);
+        if (edge.sibling !== undefined) {
+          const others = sibling(entered, edge.sibling.branch, (end) => end === edge.sibling);
+          if (node.type === 'Map') mocks.needsTwoItems = true;
+          const own = steps.splice(entered.firstStep);
+          steps.push(...ofItem(node, own, 1), ...ofItem(node, others, 2));
+        }
+        for (const branch of node.machines.keys())
+          if (branch !== from.branch && branch !== edge.sibling?.branch)
+            sibling(
+              entered,
+              branch,
+              (end) =>
+                end.phase === 'ended' && end.parent === entered.vertex && end.failure === undefined,
+            );
+        if (failure === undefined) say((own) => `${own} is complete`);
+        else if (exhausts > 0) say((own) => `${own} fails in the same way on ${retries(exhausts)}`);
+      } else {
+        if (from.phase === 'input') data = attempt(() => evaluated(edge, data));
+        if (from.phase === 'call' || (node.type === 'Map' && edge.fault === 'error')) {
+          const error = failure?.isHeartbeat === true ? 'States.Timeout' : failure?.error;
+          if (takesEffect(edge)) response = unknownFrom(mocks.respond(name, 'return'));
+          else if (edge.fault === 'timeout') mocks.respond(name, 'never');
+          else mocks.respond(name, { error: error === otherError ? 'SomeError' : String(error) });
+        }
+        const isSilent = from.phase === 'input' && ['call', 'wait', 'children'].includes(to.phase);
+        const again = exhausts > 0 ? `, also on ${retries(exhausts)}` : '';
+        if (!isSilent) say((own) => `${move.label(own)}${again}`);
+        if (edge.missing !== undefined && move.missing === undefined)
+          say((own) => `${own} cannot read ${edge.missing?.path}`);
+        if (isSilent) continue;
+      }
+      mocks.repeat(firstResponse, exhausts);
+      if (edge.isRetry === true) say((own) => `${own} is retried`);
+      else if (edge.catcher !== undefined)
+        data = attempt(() =>
+          flow.caught(node, data, node.catchers[edge.catcher as number] as Catcher),
+        );
+      else if (failure === undefined) {
+        const rule = move?.event.type === 'evaluated' ? move.event.rule : undefined;
+        data = attempt(() => flow.output(node, data, rule, response));
+      }
+    }
+    return steps;
+  };
+
+  /** Requires the fields that the state reads, and values that lead a Choice along the edge. */
+  const evaluated = ({ node, move }: Edge, data: Shape): Shape => {
+    flow.payload(node, data);
+    if (node.type !== 'Choice' || move?.event.type !== 'evaluated') return data;
+    const { rule } = move.event;
+    const branch = machine.branches.of(node, data, flow).find((one) => one.rule === rule);
+    for (const [origin, [value]] of branch?.example ?? []) mocks.assign(origin, value);
+    return branch?.data ?? data;
+  };
+
+  const story = follow(edges, unknownFrom(['input'])).map(({ words, name }) => words(name));
+  // A path that ends with a call that has begun shows a lost response.
+  const { phase, node: last } = edges.at(-1)?.to ?? {};
+  if (phase === 'call' && last !== undefined) {
+    mocks.respond(last.name, 'never');
+    story.push(`${last.name} gets no response`);
+  }
+  return { story, path: [...path], reproduction: mocks.written() };
+}
+
+const retries = (count: number): string => (count === 1 ? 'its retry' : `its ${count} retries`);
+
+const ofItem = ({ type }: Node, steps: readonly Step[], item: number): readonly Step[] =>
+  type === 'Map'
+    ? steps.map(({ words, name }) => ({ words, name: `${name} of item ${item}` }))
+    : steps;
+
+function isInside({ parent }: Vertex, outer: Vertex): boolean {
+  return parent !== undefined && (parent === outer || isInside(parent, outer));
+}

@@ -1,0 +1,39 @@
+/** What the placeholders in the Resource of a task stand for, as far as the template around the definition says. */
+import { isObject, type Json, type JsonObject } from '../data/json.ts';
+
+/** By the name in a placeholder, the ARN. */
+export type References = ReadonlyMap<string, string>;
+
+const arnOf = (service: string, rest: string): string =>
+  `arn:\${AWS::Partition}:${service}:\${AWS::Region}:\${AWS::AccountId}:${rest}`;
+
+/** The activities and functions of a template, and the substitutions of one of its state machines. */
+export function referencesIn(resources: JsonObject, substitutions: Json | undefined): References {
+  const declared = new Map<string, string>();
+  for (const [name, one] of Object.entries(resources)) {
+    const type = isObject(one) ? String(one.Type) : '';
+    if (type === 'AWS::StepFunctions::Activity')
+      for (const id of [name, `${name}.Arn`])
+        declared.set(id, arnOf('states', `activity:\${${name}.Name}`));
+    if (/^AWS::(Lambda|Serverless)::Function$/.test(type))
+      declared.set(`${name}.Arn`, arnOf('lambda', `function:\${${name}}`));
+  }
+  const substituted = Object.entries(isObject(substitutions) ? substitutions : {})
+    .map(([name, value]) => [name, resolved(String(value), declared)] as const)
+    .filter(([, arn]) => arn.startsWith('arn:'));
+  return new Map([...declared, ...substituted]);
+}
+
+const resolved = (text: string, references: References): string =>
+  references.get(/^\$\{([^}]*)\}$/.exec(text)?.[1] ?? '') ?? text;
+
+/** The definition with the known placeholders replaced in the Resource of its tasks. */
+export function withReferences(value: Json, references: References): Json {
+  if (Array.isArray(value)) return value.map((one) => withReferences(one as Json, references));
+  if (!isObject(value)) return value;
+  if (value.Type === 'Task' && typeof value.Resource === 'string')
+    return { ...value, Resource: resolved(value.Resource, references) };
+  return Object.fromEntries(
+    Object.entries(value).map(([name, one]) => [name, withReferences(one, references)]),
+  );
+}

@@ -1,0 +1,187 @@
+/**
+ * A definition as a flow of the orchestrator. Calls, timers and decisions all go through the orchestrator's log, so that
+ * `step` sees the same events in the same order when the log is replayed after a crash.
+ */
+import { enqueueActions, setup } from 'xstate';
+import type { Effect, Send } from '../../model/machine/effects.ts';
+import { defineFamily, type Family } from '../../model/machine/process.ts';
+import type { FlowInput, Outcome } from '../../patterns/composition/flow.ts';
+import type { Directory } from '../../patterns/composition/rules.ts';
+import { type AbstractState, type Move, threadKey } from '../analysis/abstract.ts';
+import type { Retrier } from '../semantics/errors.ts';
+import type { Position, Timer } from '../semantics/protocol.ts';
+import { backoff, type Driver, type Progress } from '../system/driver.ts';
+import { clock, decisions } from './helpers.ts';
+
+interface Pending extends Position {
+  readonly awaits: 'call' | 'decision' | Timer;
+  readonly service: string;
+}
+
+export interface FlowContext {
+  readonly key: string;
+  readonly execution: AbstractState;
+  /** By the key of the request. */
+  readonly pending: Readonly<Record<string, Pending>>;
+  /** The states that each branch has entered, which makes the key of every request unique. */
+  readonly rounds: Readonly<Record<string, number>>;
+  readonly outcome: Outcome | null;
+}
+
+type FlowEvent =
+  | {
+      readonly type: 'reply' | 'failed';
+      readonly key: string;
+      readonly output?: unknown;
+      readonly error?: string;
+    }
+  | { readonly type: 'CANCEL' };
+
+export function flowOf(driver: Driver, directory: Directory): Family {
+  const { instances } = driver;
+  const wait = directory.wait as NonNullable<Directory['wait']>;
+
+  const carryOut = (
+    before: FlowContext,
+    { state: execution, commands }: Progress,
+    emit: (effect: Effect) => void,
+  ): FlowContext => {
+    const pending = { ...before.pending };
+    const rounds = { ...before.rounds };
+    let { outcome } = before;
+    const cancel = (isCancelled: (one: Pending) => boolean): void => {
+      for (const [key, one] of Object.entries(pending).filter(([, one]) => isCancelled(one))) {
+        emit(directory.cancel(one.service, key));
+        delete pending[key];
+      }
+    };
+    for (const command of commands) {
+      const { thread, indices, state } = command;
+      const { node, key: id } = instances.at(command);
+      const branch = `@${indices.join('.')}`;
+      const request = (
+        awaits: Pending['awaits'],
+        service: string,
+        effectOf: (key: string) => Send,
+      ): void => {
+        const key = `${before.key}:#${rounds[branch] ?? 0}.${id}${awaits === 'call' ? '' : `.${awaits}`}`;
+        pending[key] = { thread, indices, state, awaits, service };
+        emit(effectOf(key));
+      };
+      for (const one of driver.marksOf(command)) emit(one);
+      switch (command.type) {
+        case 'evaluate input':
+          rounds[branch] = (rounds[branch] ?? 0) + 1;
+          break;
+        case 'call':
+          request('call', id, (key) => directory.call(id, key));
+          break;
+        case 'decide':
+          // Another thread may have ended this one in the same step.
+          if (driver.isAwaitingInput(execution, command)) {
+            const labels = [...driver.decisions(execution, command).keys()];
+            request('decision', decisions, (key) => directory.call(decisions, key, labels));
+          }
+          break;
+        case 'start timer': {
+          const duration = driver.duration(node, command.timer);
+          const isLate = driver.isLate(node, command.timer);
+          request(command.timer, clock, (key) =>
+            isLate ? directory.call(clock, key, duration) : wait(key, duration),
+          );
+          break;
+        }
+        case 'retry':
+          request('backoff', clock, (key) =>
+            wait(key, backoff(node.retriers[command.retrier] as Retrier, command.count)),
+          );
+          break;
+        case 'call ended':
+        case 'cancel':
+          cancel((one) => one.awaits !== 'deadline' && threadKey(one.thread) === threadKey(thread));
+          break;
+        case 'end': {
+          cancel(() => true);
+          const error =
+            command.status === 'TIMED_OUT' ? 'States.Timeout' : (command.failure?.error ?? state);
+          outcome =
+            command.status === 'SUCCEEDED'
+              ? { status: 'completed', output: null, abandoned: {} }
+              : { status: 'failed', error, abandoned: {} };
+          break;
+        }
+        default:
+      }
+    }
+    return { key: before.key, execution, pending, rounds, outcome };
+  };
+
+  const moveOf = (
+    execution: AbstractState,
+    at: Pending,
+    event: Exclude<FlowEvent, { type: 'CANCEL' }>,
+  ): Pick<Move, 'event' | 'data'> => {
+    if (at.awaits === 'decision')
+      return driver.decisions(execution, at).get(String(event.output)) as Move;
+    if (at.awaits !== 'call') return { event: { type: 'timer', timer: at.awaits } };
+    if (event.type === 'reply') return { event: { type: 'succeeded' } };
+    return { event: { type: 'failed', failure: { kind: 'task', error: event.error } } };
+  };
+
+  const first = driver.start();
+  const response = { guard: 'isAwaited', actions: 'receive' } as const;
+  const machine = setup({
+    types: {} as {
+      context: FlowContext;
+      input: FlowInput;
+      events: FlowEvent;
+      emitted: Effect;
+      output: Outcome;
+    },
+    guards: {
+      isAwaited: ({ context, event }) =>
+        'key' in event && Object.hasOwn(context.pending, event.key),
+      hasEnded: ({ context }) => context.outcome !== null,
+    },
+    actions: {
+      begin: enqueueActions(({ context, enqueue }) =>
+        enqueue.assign(carryOut(context, first, enqueue.emit)),
+      ),
+      receive: enqueueActions(({ context, event, enqueue }) => {
+        if (event.type === 'CANCEL') return;
+        const { [event.key]: at, ...pending } = context.pending;
+        const progress = driver.apply(
+          context.execution,
+          moveOf(context.execution, at as Pending, event),
+          at?.thread ?? [],
+        );
+        enqueue.assign(carryOut({ ...context, pending }, progress, enqueue.emit));
+      }),
+      cancel: enqueueActions(({ context, enqueue }) => {
+        for (const [key, { service }] of Object.entries(context.pending))
+          enqueue.emit(directory.cancel(service, key));
+        enqueue.assign({ pending: {}, outcome: { status: 'cancelled', abandoned: {} } });
+      }),
+    },
+  }).createMachine({
+    id: 'execution',
+    context: ({ input: { key } }) => ({
+      key,
+      execution: first.state,
+      pending: {},
+      rounds: {},
+      outcome: null,
+    }),
+    initial: 'running',
+    states: {
+      running: {
+        entry: 'begin',
+        on: { reply: response, failed: response, CANCEL: { actions: 'cancel' } },
+        always: { guard: 'hasEnded', target: 'ended' },
+      },
+      ended: { type: 'final' },
+    },
+    output: ({ context }) => context.outcome as Outcome,
+  });
+  return defineFamily({ machine }) as unknown as Family;
+}

@@ -1,0 +1,303 @@
+/** Carries out the commands of `step` with real data: it evaluates fields, calls services and records the history. */
+import { type Json, type JsonObject, StateError } from '../data/json.ts';
+import { backoffSeconds, type Catcher, type Failure, type Retrier } from '../semantics/errors.ts';
+import { type Graph, type Node, nodeOf } from '../semantics/graph.ts';
+import type {
+  Command,
+  ThreadId,
+  Timer,
+  WorkflowEvent,
+  WorkflowState,
+} from '../semantics/protocol.ts';
+import { start, step } from '../semantics/step.ts';
+import type { Agenda } from './agenda.ts';
+import type { Input } from './distributed.ts';
+import { errorOutput } from './errors.ts';
+import { entered, matchingRule, waitMs } from './inputs.ts';
+import { caught, finished } from './leaving.ts';
+import { mapResult, startMap } from './maps.ts';
+import { innerScope, type Scope } from './scope.ts';
+import { call, type Request, received, recordTask, requestOf, withRetryCount } from './tasks.ts';
+import { given, selected, textOf } from './values.ts';
+import { record, type Surroundings, type Visit } from './visit.ts';
+
+/** The data of a thread. */
+interface Frame {
+  readonly id: ThreadId;
+  readonly scope: Scope;
+  /** The input of the current state; after the last state, the output. */
+  data: Json;
+  /** Of an iteration that has not begun: its input, which is evaluated then. */
+  pending?: Input | undefined;
+  visit: Visit;
+  /** What the work of the current state has produced. */
+  result: Json;
+  request?: Request;
+  waitMs?: number;
+  fork?: Children;
+  /** Changes when the thread stops waiting, which cancels its scheduled jobs. */
+  epoch: number;
+}
+
+interface Children {
+  readonly frames: Frame[];
+  readonly outputs: Json[];
+  /** Of a Map. */
+  readonly inputs?: readonly Input[];
+  readonly isSequential?: boolean;
+  /** The event that started them. */
+  readonly started: number;
+}
+
+export class Executor {
+  /** Set by the command `end`. */
+  end: Extract<Command, { type: 'end' }> | undefined;
+  readonly main: Frame;
+  readonly #graph: Graph;
+  readonly #around: Surroundings;
+  readonly #agenda: Agenda;
+  #state: WorkflowState = null;
+  /** Failed expressions that are in the history already. */
+  readonly #reported = new WeakSet<Failure>();
+
+  constructor(graph: Graph, around: Surroundings, agenda: Agenda, input: Json) {
+    this.#graph = graph;
+    this.#around = around;
+    this.#agenda = agenda;
+    const scope = { variables: {}, outer: undefined, item: undefined, iterations: [], last: 0 };
+    this.main = frameOf([], scope, input);
+    const { state, commands } = start(graph);
+    this.#state = state;
+    for (const command of commands) this.#carryOut(command);
+  }
+
+  send(event: WorkflowEvent, thread: ThreadId = []): void {
+    const { state, commands } = step(this.#graph, this.#state, event, thread);
+    this.#state = state;
+    // An evaluation, which sends the next event, is always the last command.
+    for (const command of commands) this.#carryOut(command);
+  }
+
+  #frameAt(thread: ThreadId): Frame {
+    return thread.reduce((frame, slot) => frame.fork?.frames[slot] as Frame, this.main);
+  }
+
+  #carryOut(command: Command): void {
+    const node = nodeOf(this.#graph, command.state);
+    if (command.type === 'thread started') return this.#spawn(command);
+    const frame = this.#frameAt(command.thread);
+    const { visit } = frame;
+    switch (command.type) {
+      case 'evaluate input':
+        // Threads take turns, state by state.
+        return this.#after(frame, 0, () => {
+          if (this.#beginIteration(frame, node))
+            this.#evaluate(frame, () => this.#input(frame, node, command.retries));
+        });
+      case 'evaluate output':
+        return this.#evaluate(frame, () => {
+          const rule = (visit.state.Choices as readonly JsonObject[])?.[command.rule ?? -1];
+          frame.data = finished(visit, resultOf(frame, node), rule);
+        });
+      case 'evaluate catch':
+        return this.#evaluate(frame, () => {
+          const { definition } = node.catchers[command.catcher] as Catcher;
+          frame.data = caught(visit, definition, command.failure);
+        });
+      case 'call':
+        return this.#call(frame);
+      case 'start timer': {
+        const { timer } = command;
+        // The caller fires the deadline, after everything else that is due at that time.
+        if (timer === 'deadline') return;
+        const ms = timer === 'wait' ? frame.waitMs : (frame.request?.[timer] as number) * 1000;
+        return this.#startTimer(frame, timer, ms as number);
+      }
+      case 'retry': {
+        this.#reportExpression(visit, command.failure);
+        const retrier = node.retriers[command.retrier] as Retrier;
+        const limit = backoffSeconds(retrier, command.count);
+        const { random } = this.#around.chance;
+        const seconds = retrier.hasJitter ? Math.floor(random() * (limit + 1)) : limit;
+        return this.#startTimer(frame, 'backoff', seconds * 1000);
+      }
+      case 'call ended':
+        if (command.timer !== undefined) recordTask(visit, 'TimedOut', { error: 'States.Timeout' });
+        frame.epoch++;
+        return;
+      case 'cancel':
+        frame.epoch++;
+        return;
+      case 'state failed': {
+        const { failure, isInCatcher } = command;
+        const isOfWork = failure.kind === 'task' || this.#reported.has(failure);
+        if (node.machines.length > 0 && isOfWork && !isInCatcher)
+          record(visit, `${node.type}StateFailed`, { stateName: node.name });
+        return this.#reportExpression(visit, failure);
+      }
+      case 'thread ended':
+        return this.#join(frame, node.parent as Node, command);
+      case 'end':
+        this.end = command;
+    }
+  }
+
+  #after(frame: Frame, ms: number, run: () => void): void {
+    const { epoch } = frame;
+    this.#agenda.schedule(ms, () => frame.epoch !== epoch, run);
+  }
+
+  #startTimer(frame: Frame, timer: Timer, ms: number): void {
+    this.#after(frame, ms, () => this.send({ type: 'timer', timer }, frame.id));
+  }
+
+  #evaluate(frame: Frame, work: () => WorkflowEvent | undefined): void {
+    let event: WorkflowEvent;
+    try {
+      event = work() ?? { type: 'evaluated' };
+    } catch (failure) {
+      if (!(failure instanceof StateError)) throw failure;
+      event = { type: 'failed', failure };
+    }
+    this.send(event, frame.id);
+  }
+
+  #input(frame: Frame, node: Node, retries: number): WorkflowEvent | undefined {
+    if (retries === 0) {
+      frame.visit = entered(this.#around, node, frame.scope, frame.data);
+      if (!node.isQuery) {
+        const effective = selected(node.definition.InputPath, frame.data, frame.visit);
+        frame.visit = { ...frame.visit, effective };
+      }
+    }
+    if (node.type === 'Task') frame.visit = withRetryCount(frame.visit, retries);
+    const { visit } = frame;
+    const { Result: literal } = node.definition;
+    frame.result = visit.effective;
+    switch (node.type) {
+      case 'Pass':
+        frame.result = literal === undefined ? given(visit) : literal;
+        return;
+      case 'Fail':
+        throw new StateError('task', textOf(visit, 'Error'), textOf(visit, 'Cause'));
+      case 'Choice': {
+        const rule = matchingRule(visit);
+        return rule < 0 ? undefined : { type: 'evaluated', rule };
+      }
+      case 'Wait':
+        frame.waitMs = waitMs(visit);
+        return;
+      case 'Task':
+        frame.request = requestOf(visit, retries);
+        return;
+      case 'Parallel':
+        frame.result = given(visit);
+        record(visit, 'ParallelStateStarted', { stateName: node.name });
+        frame.fork = { frames: [], outputs: [], started: frame.scope.last };
+        return;
+      case 'Map': {
+        const { inputs, items } = startMap(visit);
+        const isSequential = items.concurrency === 1;
+        frame.fork = { frames: [], outputs: [], started: frame.scope.last, inputs, isSequential };
+        return { type: 'evaluated', items };
+      }
+      default:
+        return;
+    }
+  }
+
+  #call(frame: Frame): void {
+    const { afterMs = 0, result } = call(frame.visit, frame.request as Request);
+    if (result.kind === 'never') return;
+    this.#after(frame, afterMs, () => {
+      const response = received(frame.visit, result);
+      if ('failure' in response) return this.send({ type: 'failed', ...response }, frame.id);
+      frame.result = response.value;
+      this.send({ type: 'succeeded' }, frame.id);
+    });
+  }
+
+  #spawn({ thread, indices, state }: Command): void {
+    const parent = this.#frameAt(thread.slice(0, -1));
+    const { frames, inputs, isSequential, started } = parent.fork as Children;
+    const index = indices.at(-1) as number;
+    const pending = inputs?.[index];
+    const inner = innerScope(parent.scope, isSequential === true ? parent.scope.last : started);
+    const scope = pending && {
+      ...inner,
+      item: pending.item,
+      iterations: [...inner.iterations, index],
+      // An iteration of a distributed Map does not see the variables of this execution.
+      ...(nodeOf(this.#graph, state).parent?.isDistributed === true && { outer: undefined }),
+    };
+    frames[thread.at(-1) as number] = {
+      ...frameOf(thread, scope ?? inner, parent.result),
+      pending,
+    };
+  }
+
+  /** Evaluates the input of an iteration before its first state; false if that fails. */
+  #beginIteration(frame: Frame, node: Node): boolean {
+    const { pending, scope, id } = frame;
+    if (pending === undefined) return true;
+    frame.pending = undefined;
+    try {
+      frame.data = pending.value();
+    } catch (failure) {
+      if (!(failure instanceof StateError)) throw failure;
+      this.send({ type: 'child ended', slot: id.at(-1) as number, failure }, id.slice(0, -1));
+      return false;
+    }
+    const about = { stateName: node.parent?.name ?? '', index: scope.iterations.at(-1) as number };
+    record({ around: this.#around, scope }, 'MapIterationStarted', about);
+    return true;
+  }
+
+  #join(frame: Frame, owner: Node, command: Extract<Command, { type: 'thread ended' }>): void {
+    const { failure, thread, indices } = command;
+    const parent = this.#frameAt(thread.slice(0, -1));
+    const index = indices.at(-1) as number;
+    if (owner.type === 'Map' && (failure?.kind !== 'runtime' || owner.isDistributed)) {
+      const type = failure === undefined ? 'MapIterationSucceeded' : 'MapIterationFailed';
+      record({ around: this.#around, scope: frame.scope }, type, { stateName: owner.name, index });
+    }
+    (parent.fork as Children).outputs[index] =
+      failure === undefined ? frame.data : { Status: 'FAILED', ...errorOutput(failure) };
+    parent.scope.last = frame.scope.last;
+  }
+
+  /** A failed expression is recorded once, by the state that contains it. */
+  #reportExpression(visit: Visit, failure: Failure): void {
+    if (failure.kind !== 'query' || this.#reported.has(failure)) return;
+    this.#reported.add(failure);
+    const { name: stateName, state, scope, before } = visit;
+    const { error = '', why: cause = '', location } = failure;
+    // The service names the event before the state as the cause, except for a Wait.
+    if (state.Type !== 'Wait') scope.last = before;
+    record(visit, 'EvaluationFailed', {
+      stateName,
+      error,
+      cause,
+      ...(location !== undefined && { location }),
+    });
+    if (state.Type === 'Map') record(visit, 'MapStateFailed', { stateName });
+  }
+}
+
+/** `visit` is set when the thread enters its first state. */
+const frameOf = (id: ThreadId, scope: Scope, data: Json): Frame => ({
+  id,
+  scope,
+  data,
+  visit: undefined as never,
+  result: null,
+  epoch: 0,
+});
+
+function resultOf({ visit, result, fork }: Frame, { type, name }: Node): Json {
+  const outputs = fork?.outputs ?? [];
+  if (type === 'Map') return mapResult(visit, outputs);
+  if (type !== 'Parallel') return result;
+  record(visit, 'ParallelStateSucceeded', { stateName: name });
+  return outputs;
+}

@@ -1,0 +1,55 @@
+/** Entering a state, and evaluating the fields of a Choice and a Wait. */
+import { instantOf, ruleHolds } from '../data/choices.ts';
+import { type Json, type JsonObject, StateError } from '../data/json.ts';
+import type { Node } from '../semantics/graph.ts';
+import type { Scope } from './scope.ts';
+import { badField, fieldOf, pathData, query } from './values.ts';
+import { record, type Surroundings, type Visit } from './visit.ts';
+
+/** Records the entry. InputPath is not applied yet. */
+export function entered(around: Surroundings, node: Node, scope: Scope, raw: Json): Visit {
+  const { name, definition: state, isQuery } = node;
+  const before = scope.last;
+  record({ around, scope }, `${state.Type}StateEntered`, { stateName: name, input: raw });
+  const context: JsonObject = {
+    ...around.execution,
+    State: { EnteredTime: new Date(around.startMs + around.now()).toISOString(), Name: name },
+    ...(scope.item !== undefined && { Map: { Item: scope.item } }),
+  };
+  return { around, name, state, scope, before, isQuery, raw, context, effective: raw };
+}
+
+/** The index of the first rule that holds, or -1. */
+export function matchingRule(visit: Visit): number {
+  return (visit.state.Choices as readonly JsonObject[]).findIndex((rule, index) =>
+    visit.isQuery
+      ? condition(visit, rule.Condition ?? null, `Choices[${index}]/Condition`)
+      : ruleHolds(rule, pathData(visit)),
+  );
+}
+
+function condition(visit: Visit, value: Json, location: string): boolean {
+  const holds = query(visit, value, location);
+  if (typeof holds === 'boolean') return holds;
+  const why = `${location} must be true or false, not ${JSON.stringify(holds)}`;
+  throw new StateError('query', 'States.QueryEvaluationError', why, location);
+}
+
+export function waitMs(visit: Visit): number {
+  const { state, around, isQuery } = visit;
+  const given = fieldOf(visit, 'Seconds');
+  if (given !== undefined) {
+    // A path may lead to digits in a text.
+    const isDigits = !isQuery && typeof given === 'string' && /^\d+$/.test(given);
+    const seconds = isDigits ? Number(given) : given;
+    if (typeof seconds === 'number' && Number.isInteger(seconds) && seconds >= 0)
+      return seconds * 1000;
+    const why = `must be a whole number of seconds, not ${JSON.stringify(given)}`;
+    throw badField(visit, 'Seconds', why);
+  }
+  const timestamp = fieldOf(visit, 'Timestamp');
+  const untilMs = instantOf(timestamp, true);
+  if (untilMs !== undefined) return Math.max(0, untilMs - (around.startMs + around.now()));
+  const shown = JSON.stringify(timestamp ?? state.Timestamp ?? null);
+  throw badField(visit, 'Timestamp', `${shown} is not a time such as 2026-01-01T00:00:00Z`);
+}

@@ -1,0 +1,56 @@
+/** Where the workflow's own timeout can strike because of the durations that the definition states. */
+import { postorder } from './cycles.ts';
+import {
+  type Graph,
+  loopsOf,
+  type Machine,
+  type Node,
+  nodeOf,
+  successorsOf,
+  targetsOf,
+} from './graph.ts';
+
+/**
+ * The states that can outlast the deadline: a Wait in a loop or until a time in the data, a worker without a timeout, and
+ * a Wait or a worker's timeout that ends after the deadline once the Waits before it have passed. How long other tasks
+ * take is not known.
+ */
+export function outlastingStates(graph: Graph): ReadonlySet<Node> {
+  const outlasting = new Set<Node>();
+  if (graph.deadline === undefined) return outlasting;
+  const limit = graph.deadline.seconds ?? Number.POSITIVE_INFINITY;
+  const targets = (node: Node) => targetsOf(node).map((name) => nodeOf(graph, name));
+  const inLoop = new Set(loopsOf(graph).flat());
+  /** Returns the longest total of the Waits of a machine, with each loop taken once. */
+  const visit = (machine: Machine, startSeconds: number, isRepeated: boolean): number => {
+    const arrivals = new Map([[nodeOf(graph, machine.start), startSeconds]]);
+    const visited = new Set<Node>();
+    let latest = startSeconds;
+    for (const node of postorder([nodeOf(graph, machine.start)], targets).reverse()) {
+      visited.add(node);
+      const arrival = arrivals.get(node) ?? startSeconds;
+      const repeats = isRepeated || inLoop.has(node);
+      const own = node.wait ?? (node.waitsForWorker ? (node.timeout ?? {}) : undefined);
+      const seconds = own?.seconds ?? Number.POSITIVE_INFINITY;
+      if (
+        own !== undefined &&
+        (arrival + seconds > limit ||
+          own.seconds === undefined ||
+          (repeats && node.wait !== undefined))
+      )
+        outlasting.add(node);
+      const end = node.machines.reduce(
+        (longest, inner) => Math.max(longest, visit(inner, arrival, repeats)),
+        arrival + (node.wait?.seconds ?? 0),
+      );
+      latest = Math.max(latest, end);
+      for (const next of targets(node)) {
+        const at = successorsOf(node).includes(next.name) ? end : arrival;
+        if (!visited.has(next)) arrivals.set(next, Math.max(at, arrivals.get(next) ?? 0));
+      }
+    }
+    return latest;
+  };
+  visit(graph, 0, false);
+  return outlasting;
+}

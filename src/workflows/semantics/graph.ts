@@ -1,0 +1,211 @@
+/** A definition as typed nodes: defaults, handlers, limits and possible errors are resolved here, once. */
+import { isExpression } from '../data/expressions.ts';
+import type { Json, JsonObject } from '../data/json.ts';
+import {
+  isDistributed,
+  type MachineDefinition,
+  partsOf,
+  type StateDefinition,
+  type StateType,
+  usesQueries,
+} from '../definition/types.ts';
+import { cyclesOf } from './cycles.ts';
+import { type Catcher, handlerFor, isAmbiguous, otherError, type Retrier } from './errors.ts';
+import { isCallback, type Resource, resourceOf } from './resources.ts';
+
+/** A duration. `seconds` is absent if it comes from the data or from a placeholder. */
+export interface Limit {
+  readonly seconds?: number;
+}
+
+export interface Node {
+  readonly name: string;
+  readonly type: StateType;
+  readonly definition: StateDefinition;
+  /** The Parallel or Map around it, and the index of the branch. */
+  readonly parent: Node | undefined;
+  readonly branch: number;
+  readonly isQuery: boolean;
+  /** For a Choice, its Default. Undefined where the machine ends. */
+  readonly next: string | undefined;
+  /** The targets of the rules of a Choice. */
+  readonly choices: readonly string[];
+  readonly retriers: readonly Retrier[];
+  readonly catchers: readonly Catcher[];
+  readonly timeout: Limit | undefined;
+  readonly heartbeat: Limit | undefined;
+  readonly wait: Limit | undefined;
+  readonly resource: Resource | undefined;
+  /** A callback or an activity: the response comes from outside, and may never come. */
+  readonly waitsForWorker: boolean;
+  /** The branches of a Parallel, or the processor of a Map. */
+  readonly machines: readonly Machine[];
+  readonly isDistributed: boolean;
+}
+
+export interface Machine {
+  readonly start: string;
+  readonly nodes: readonly Node[];
+}
+
+export interface Graph extends Machine {
+  /** The nodes of all levels, in the order of the file. State names are unique in a definition. */
+  readonly all: ReadonlyMap<string, Node>;
+  readonly deadline: Limit | undefined;
+  /** False for a translation from another format, which keeps only the control flow. */
+  readonly hasData: boolean;
+  /** An upper bound on the attempts of every Retrier. */
+  readonly maxRetries: number;
+}
+
+/** Step Functions ends every execution after a year. */
+export const yearSeconds = 365 * 24 * 3600;
+
+export function graphOf(
+  definition: MachineDefinition,
+  maxRetries = Number.POSITIVE_INFINITY,
+): Graph {
+  const all = new Map<string, Node>();
+  const machineOf = (
+    { StartAt: start, States: states }: MachineDefinition,
+    language: Json | undefined,
+    parent: Node | undefined,
+    branch: number,
+  ): Machine => ({
+    start,
+    nodes: Object.entries(states).map(([name, state]) => {
+      const machines: Machine[] = [];
+      const node = { ...fieldsOf(state, language), name, parent, branch, machines };
+      all.set(name, node);
+      for (const [index, part] of partsOf(state).entries())
+        machines.push(machineOf(part, state.QueryLanguage ?? language, node, index));
+      return node;
+    }),
+  });
+  return {
+    ...machineOf(definition, definition.QueryLanguage, undefined, 0),
+    all,
+    deadline: limitOf(definition as unknown as JsonObject, 'TimeoutSeconds'),
+    hasData: definition.Findings === undefined,
+    maxRetries,
+  };
+}
+
+function fieldsOf(state: StateDefinition, language: Json | undefined) {
+  const next = state.Next ?? state.Default;
+  const resource = state.Type === 'Task' ? resourceOf(String(state.Resource)) : undefined;
+  return {
+    type: state.Type,
+    definition: state,
+    isQuery: usesQueries(state, language),
+    next: typeof next === 'string' ? next : undefined,
+    choices: listOf(state.Choices).map(({ Next }) => String(Next)),
+    retriers: listOf(state.Retry).map(retrierOf),
+    catchers: listOf(state.Catch).map((definition) => ({
+      errors: definition.ErrorEquals as readonly string[],
+      next: String(definition.Next),
+      definition,
+    })),
+    timeout: limitOf(state, 'TimeoutSeconds'),
+    heartbeat: limitOf(state, 'HeartbeatSeconds'),
+    wait: state.Type === 'Wait' ? (limitOf(state, 'Seconds') ?? {}) : undefined,
+    resource,
+    waitsForWorker: resource !== undefined && (resource.kind === 'activity' || isCallback(state)),
+    isDistributed: isDistributed(state),
+  };
+}
+
+const listOf = (value: Json | undefined) => (value ?? []) as readonly JsonObject[];
+
+function limitOf(holder: JsonObject, field: string): Limit | undefined {
+  const value = holder[field];
+  if (typeof value === 'number') return { seconds: value };
+  return value === undefined && holder[`${field}Path`] === undefined ? undefined : {};
+}
+
+/** A placeholder has the default value. */
+function retrierOf(retrier: JsonObject): Retrier {
+  const number = (field: string, otherwise: number): number => {
+    const value = retrier[field];
+    return typeof value === 'number' ? value : otherwise;
+  };
+  return {
+    errors: retrier.ErrorEquals as readonly string[],
+    maxAttempts: number('MaxAttempts', 3),
+    intervalSeconds: number('IntervalSeconds', 1),
+    backoffRate: number('BackoffRate', 2),
+    maxDelaySeconds: number('MaxDelaySeconds', Number.POSITIVE_INFINITY),
+    hasJitter: retrier.JitterStrategy === 'FULL',
+  };
+}
+
+export const nodeOf = (graph: Graph, name: string): Node => graph.all.get(name) as Node;
+
+export const tasksIn = (graph: Graph): readonly Node[] =>
+  [...graph.all.values()].filter(({ type }) => type === 'Task');
+
+/** The node and those around it, the innermost first. */
+export function lineage(node: Node): readonly Node[] {
+  const nodes = [node];
+  for (let at = node.parent; at !== undefined; at = at.parent) nodes.push(at);
+  return nodes;
+}
+
+/** Whether the state, or one around it, has a Retrier. */
+export const isRetried = (node: Node): boolean =>
+  lineage(node).some(({ retriers }) => retriers.length > 0);
+
+/** The states that are part of a loop, grouped by loop. */
+export const loopsOf = (graph: Graph): readonly (readonly Node[])[] =>
+  cyclesOf(graph.all.values(), (node) => targetsOf(node).map((name) => nodeOf(graph, name)));
+
+/** The nodes of a machine and of all machines within it. */
+export const nodesWithin = ({ nodes }: Machine): readonly Node[] =>
+  nodes.flatMap((node) => [node, ...node.machines.flatMap(nodesWithin)]);
+
+/** The states that can follow without an error. */
+export const successorsOf = ({ choices, next }: Node): readonly string[] =>
+  next === undefined ? choices : [...choices, next];
+
+/** The states that can follow, with or without an error. */
+export const targetsOf = (node: Node): readonly string[] => [
+  ...successorsOf(node),
+  ...node.catchers.map(({ next }) => next),
+];
+
+/** The nodes whose handlers see an error of this one. An iteration of a distributed Map is an execution of its own. */
+export function handlerLevels(node: Node): readonly Node[] {
+  const nodes = lineage(node);
+  const boundary = nodes.findIndex((one) => one !== node && one.isDistributed);
+  return boundary < 0 ? nodes : nodes.slice(0, boundary);
+}
+
+/** Wildcards, and errors that a timer or the engine raises. */
+const notFromService: ReadonlySet<string> = new Set([
+  'States.ALL',
+  'States.TaskFailed',
+  'States.Timeout',
+  'States.HeartbeatTimeout',
+  'States.Runtime',
+]);
+
+/** The errors that a Task or a Fail state can raise: one for each class of errors that all handlers treat alike. */
+export function errorsOf(node: Node): readonly (string | undefined)[] {
+  const { Error: literal, ErrorPath: path } = node.definition;
+  if (node.type === 'Fail' && path === undefined && !isExpression(literal))
+    return [literal === undefined ? undefined : String(literal)];
+  const levels = handlerLevels(node);
+  const classes = new Map<string, string>();
+  for (const level of levels)
+    for (const error of [...level.catchers, ...level.retriers].flatMap(({ errors }) => errors)) {
+      if (notFromService.has(error) || (level !== node && error.startsWith('States.'))) continue;
+      const failure = { kind: 'task', error } as const;
+      const handlers = levels.map(({ retriers, catchers }) => [
+        handlerFor(retriers, failure),
+        handlerFor(catchers, failure),
+      ]);
+      const key = `${handlers.join(' ')} ${isAmbiguous(error)}`;
+      if (!classes.has(key)) classes.set(key, error);
+    }
+  return [...classes.values(), otherError];
+}

@@ -1,0 +1,255 @@
+/**
+ * The control flow of Amazon States Language as a pure function. It knows neither data nor time: a driver carries out the
+ * commands, and reports what happened as events.
+ */
+import { type Failure, handlerFor, missedHeartbeat, timedOut } from './errors.ts';
+import { type Graph, type Machine, type Node, nodeOf } from './graph.ts';
+import type {
+  Action,
+  Command,
+  Fork,
+  Items,
+  Thread,
+  ThreadId,
+  Transition,
+  WorkflowEvent,
+  WorkflowState,
+} from './protocol.ts';
+
+/** What a transition of one thread needs: where the thread is, and the list that collects commands. */
+interface Context {
+  readonly graph: Graph;
+  readonly thread: ThreadId;
+  readonly indices: readonly number[];
+  readonly commands: Command[];
+}
+
+/** A thread that has ended. */
+interface Ended {
+  readonly failure?: Failure;
+}
+
+const isRunning = (result: Thread | Ended): result is Thread => 'phase' in result;
+
+/** The first state of the workflow, or of one of its machines on its own. */
+export function start(graph: Graph, state = graph.start): Transition {
+  const context: Context = { graph, thread: [], indices: [], commands: [] };
+  if (graph.deadline !== undefined)
+    emit(context, state, { type: 'start timer', timer: 'deadline' });
+  return { state: enter(context, state, 0), commands: context.commands };
+}
+
+/** Applies an event to a thread. An event that the thread does not wait for changes nothing. */
+export function step(
+  graph: Graph,
+  state: WorkflowState,
+  event: WorkflowEvent,
+  thread: ThreadId = [],
+): Transition {
+  if (state === null) return { state, commands: [] };
+  const context: Context = { graph, thread: [], indices: [], commands: [] };
+  const { commands } = context;
+  if (event.type === 'timer' && event.timer === 'deadline') {
+    cancel(context, state);
+    emit(context, state.state, { type: 'end', status: 'TIMED_OUT' });
+    return { state: null, commands };
+  }
+  const result = route(context, state, thread, event);
+  if (isRunning(result)) return { state: result, commands };
+  const status = result.failure === undefined ? 'SUCCEEDED' : 'FAILED';
+  emit(context, state.state, { type: 'end', status, ...result });
+  return { state: null, commands };
+}
+
+function route(context: Context, at: Thread, path: ThreadId, event: WorkflowEvent): Thread | Ended {
+  const [slot, ...rest] = path;
+  if (slot === undefined) return advance(context, at, event);
+  const child = at.fork?.slots[slot];
+  if (at.fork === undefined || child === undefined || child === null) return at;
+  const result = route(inside(context, slot, child.index), child, rest, event);
+  if (!isRunning(result)) return advance(context, at, { type: 'child ended', slot, ...result });
+  return { ...at, fork: { ...at.fork, slots: at.fork.slots.with(slot, result) } };
+}
+
+function advance(context: Context, at: Thread, event: WorkflowEvent): Thread | Ended {
+  const node = nodeOf(context.graph, at.state);
+  const { phase } = at;
+  switch (event.type) {
+    case 'evaluated': {
+      if (phase === 'input') return begin(context, at, node, event);
+      if (phase !== 'output' && phase !== 'catch') return at;
+      const next = at.next ?? node.next;
+      return next === undefined ? {} : enter(context, next, at.index);
+    }
+    case 'succeeded':
+      if (phase !== 'call') return at;
+      emit(context, at.state, { type: 'call ended' });
+      return finish(context, at);
+    case 'failed':
+      if (phase === 'wait' || phase === 'backoff' || phase === 'children') return at;
+      if (phase === 'call') emit(context, at.state, { type: 'call ended' });
+      return fail(context, at, node, event.failure);
+    case 'timer': {
+      const { timer } = event;
+      if (timer === 'wait' && phase === 'wait') return finish(context, at);
+      if (timer === 'backoff' && phase === 'backoff') return attempt(context, at);
+      if (phase !== 'call' || (timer !== 'timeout' && timer !== 'heartbeat')) return at;
+      if (node[timer] === undefined) return at;
+      emit(context, at.state, { type: 'call ended', timer });
+      return fail(context, at, node, timer === 'timeout' ? timedOut : missedHeartbeat);
+    }
+    case 'child ended':
+      return childEnded(context, at, node, event.slot, event.failure);
+  }
+}
+
+const enter = (context: Context, state: string, index: number): Thread =>
+  attempt(context, { state, phase: 'input', index, retries: [] });
+
+function attempt(context: Context, at: Thread): Thread {
+  const retries = at.retries.reduce((sum, count) => sum + count, 0);
+  emit(context, at.state, { type: 'evaluate input', retries });
+  return inPhase(at, 'input');
+}
+
+/** Starts the work of a state whose input has been evaluated. */
+function begin(
+  context: Context,
+  at: Thread,
+  node: Node,
+  { rule, items }: { readonly rule?: number; readonly items?: Items },
+): Thread | Ended {
+  switch (node.type) {
+    case 'Task':
+      for (const timer of ['heartbeat', 'timeout'] as const)
+        if (node[timer] !== undefined) emit(context, at.state, { type: 'start timer', timer });
+      emit(context, at.state, { type: 'call' });
+      return inPhase(at, 'call');
+    case 'Wait':
+      emit(context, at.state, { type: 'start timer', timer: 'wait' });
+      return inPhase(at, 'wait');
+    case 'Choice': {
+      if (rule !== undefined) {
+        emit(context, at.state, { type: 'evaluate output', rule });
+        return { ...inPhase(at, 'output'), next: node.choices[rule] as string };
+      }
+      if (node.next !== undefined) return finish(context, at);
+      const why = `No rule of ${node.name} holds. The state does not point to a next state.`;
+      return fail(context, at, node, { kind: 'runtime', error: 'States.Runtime', why });
+    }
+    case 'Parallel':
+    case 'Map':
+      return fork(context, at, node, items);
+    default:
+      return finish(context, at);
+  }
+}
+
+function finish(context: Context, at: Thread): Thread {
+  emit(context, at.state, { type: 'evaluate output' });
+  return inPhase(at, 'output');
+}
+
+/** The first matching Retrier decides; each Retrier counts its own attempts. A failure within a Catcher is not handled. */
+function fail(context: Context, at: Thread, node: Node, failure: Failure): Thread | Ended {
+  const isInCatcher = at.phase === 'catch';
+  const retrier = isInCatcher ? -1 : handlerFor(node.retriers, failure);
+  const count = at.retries[retrier] ?? 0;
+  if (count < Math.min(node.retriers[retrier]?.maxAttempts ?? 0, context.graph.maxRetries)) {
+    emit(context, at.state, { type: 'retry', retrier, count, failure });
+    const retries = node.retriers.map((_, index) => at.retries[index] ?? 0);
+    return { ...inPhase(at, 'backoff'), retries: retries.with(retrier, count + 1) };
+  }
+  emit(context, at.state, { type: 'state failed', failure, isInCatcher });
+  const catcher = isInCatcher ? -1 : handlerFor(node.catchers, failure);
+  const next = node.catchers[catcher]?.next;
+  if (next === undefined) return { failure };
+  emit(context, at.state, { type: 'evaluate catch', catcher, failure });
+  return { ...inPhase(at, 'catch'), next };
+}
+
+/** The limits of the service on concurrent iterations. */
+const maxConcurrency = { inline: 40, distributed: 10_000 };
+
+function fork(context: Context, at: Thread, node: Node, given: Items | undefined): Thread {
+  const items = given ?? { count: node.machines.length, concurrency: 0, tolerated: 0 };
+  if (items.count === 0) return finish(context, at);
+  const limit = maxConcurrency[node.isDistributed ? 'distributed' : 'inline'];
+  const started =
+    node.type === 'Map' ? Math.min(items.count, items.concurrency || limit, limit) : items.count;
+  const slots = Array.from({ length: started }, (_, slot) => spawn(context, node, slot, slot));
+  return { ...inPhase(at, 'children'), fork: { slots, items, started, ended: 0, failedItems: 0 } };
+}
+
+function spawn(context: Context, node: Node, slot: number, index: number): Thread {
+  const { start: first } = node.machines[node.type === 'Map' ? 0 : index] as Machine;
+  const inner = inside(context, slot, index);
+  emit(inner, first, { type: 'thread started' });
+  return enter(inner, first, index);
+}
+
+const exceededThreshold: Failure = {
+  kind: 'task',
+  error: 'States.ExceedToleratedFailureThreshold',
+  why: 'The specified tolerated failure threshold was exceeded',
+};
+
+function childEnded(
+  context: Context,
+  at: Thread,
+  node: Node,
+  slot: number,
+  failure: Failure | undefined,
+): Thread | Ended {
+  const child = at.fork?.slots[slot];
+  if (child === undefined || child === null) return at;
+  const { items, started, ended, slots, failedItems: before } = at.fork as Fork;
+  emit(inside(context, slot, child.index), child.state, {
+    type: 'thread ended',
+    ...(failure && { failure }),
+  });
+  const failedItems = before + (failure === undefined ? 0 : (items.sizes?.[child.index] ?? 1));
+  if (failure !== undefined && failedItems > items.tolerated) {
+    cancelSlots(context, slots.with(slot, null));
+    return fail(context, at, node, node.isDistributed ? exceededThreshold : failure);
+  }
+  if (ended + 1 === items.count) return finish(context, at);
+  const next = started < items.count ? spawn(context, node, slot, started) : null;
+  return {
+    ...at,
+    fork: {
+      slots: slots.with(slot, next),
+      items,
+      started: next === null ? started : started + 1,
+      ended: ended + 1,
+      failedItems,
+    },
+  };
+}
+
+function cancel(context: Context, at: Thread): void {
+  cancelSlots(context, at.fork?.slots ?? []);
+  emit(context, at.state, { type: 'cancel', phase: at.phase });
+}
+
+function cancelSlots(context: Context, slots: Fork['slots']): void {
+  for (const [slot, child] of slots.entries())
+    if (child !== null) cancel(inside(context, slot, child.index), child);
+}
+
+const inPhase = ({ state, index, retries }: Thread, phase: Thread['phase']): Thread => ({
+  state,
+  phase,
+  index,
+  retries,
+});
+
+const inside = (context: Context, slot: number, index: number): Context => ({
+  ...context,
+  thread: [...context.thread, slot],
+  indices: [...context.indices, index],
+});
+
+function emit({ commands, thread, indices }: Context, state: string, action: Action): void {
+  commands.push({ ...action, thread, indices, state });
+}

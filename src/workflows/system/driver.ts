@@ -1,0 +1,154 @@
+/** What the managed engine and the orchestrated one share: `step` with unknown data, and the durations of its timers. */
+import { constant, type Distribution, uniform } from '../../model/data/distribution.ts';
+import { type Mark, mark } from '../../model/machine/effects.ts';
+import {
+  AbstractMachine,
+  type AbstractState,
+  type Move,
+  type Outcome,
+  threadKey,
+} from '../analysis/abstract.ts';
+import { unknown } from '../analysis/shapes.ts';
+import { outlastingStates } from '../semantics/deadline.ts';
+import { backoffSeconds, type Retrier } from '../semantics/errors.ts';
+import { type Graph, isRetried, type Node, successorsOf, yearSeconds } from '../semantics/graph.ts';
+import type {
+  Command,
+  Position,
+  Thread,
+  ThreadId,
+  Timer,
+  WorkflowState,
+} from '../semantics/protocol.ts';
+import { Instances } from './instances.ts';
+
+export interface Progress {
+  readonly state: AbstractState;
+  /** `decide`: the input of the state has several possible results, and the environment picks one. */
+  readonly commands: readonly (Command | (Position & { readonly type: 'decide' }))[];
+}
+
+/** Stands for a duration that is in the data. */
+const assumedSeconds = 60;
+
+export class Driver {
+  readonly graph: Graph;
+  readonly instances: Instances;
+  readonly #machine: AbstractMachine;
+  readonly #outlasting: ReadonlySet<Node>;
+
+  constructor(graph: Graph, items: number) {
+    this.graph = graph;
+    this.instances = new Instances(graph, items);
+    this.#machine = new AbstractMachine(graph, items);
+    this.#outlasting = outlastingStates(graph);
+  }
+
+  start(): Progress {
+    return this.#settle(this.#machine.start());
+  }
+
+  apply(state: AbstractState, move: Pick<Move, 'event' | 'data'>, thread: ThreadId): Progress {
+    return this.#settle(this.#machine.apply(state, move, thread));
+  }
+
+  isAwaitingInput({ control }: AbstractState, { thread, state }: Position): boolean {
+    const at = threadAt(control, thread);
+    return at?.phase === 'input' && at.state === state;
+  }
+
+  /** The possible results of the input that a thread waits for, by their labels. */
+  decisions({ data }: AbstractState, at: Position): ReadonlyMap<string, Move> {
+    const { node, name } = this.instances.at(at);
+    const moves = this.#machine.inputMoves(node, data[threadKey(at.thread)] ?? unknown);
+    return new Map(moves.map((move) => [move.label(name), move]));
+  }
+
+  /** Every label that {@link decisions} can offer, with the name of its state. */
+  allDecisions(): ReadonlyMap<string, string> {
+    return new Map(
+      this.instances.all.flatMap(({ node, name }) => {
+        const labels =
+          node.type === 'Choice'
+            ? [
+                ...successorsOf(node).map((next) => `${name} chooses ${next}`),
+                ...(node.next === undefined ? [`no rule of ${name} holds`] : []),
+              ]
+            : this.#machine.inputMoves(node, unknown).map((move) => move.label(name));
+        return labels.length > 1 ? labels.map((label) => [label, name] as const) : [];
+      }),
+    );
+  }
+
+  duration(node: Node, timer: Exclude<Timer, 'backoff'>): Distribution {
+    if (timer === 'deadline') return constant((this.graph.deadline?.seconds ?? yearSeconds) * 1000);
+    return constant((node[timer]?.seconds ?? assumedSeconds) * 1000);
+  }
+
+  /**
+   * A check has no durations. There the deadline, and the timers that can outlast it, only fire when nothing else can
+   * happen, so that a Wait of a second does not lose against a deadline of an hour.
+   */
+  isLate(node: Node, timer: Timer): boolean {
+    return (
+      timer === 'deadline' ||
+      ((timer === 'wait' || timer === 'timeout') && this.#outlasting.has(node))
+    );
+  }
+
+  /** What the observer needs to tell a retry from new work. */
+  marksOf(command: Progress['commands'][number]): readonly Mark[] {
+    const isEntry = command.type === 'evaluate input' && command.retries === 0;
+    if (!isEntry && command.type !== 'retry') return [];
+    const { node, name: task } = this.instances.at(command);
+    if (isEntry)
+      return isRetried(node) && (node.type === 'Task' || node.retriers.length > 0)
+        ? [mark('begins', { task })]
+        : [];
+    return node.type === 'Task' ? [] : [mark('restarts', { task })];
+  }
+
+  /** Takes every move that has no alternative. A thread that comes back to where it was stays there: it loops forever. */
+  #settle(first: Outcome): Progress {
+    let { state } = first;
+    const commands: Progress['commands'][number][] = [...first.commands];
+    const seen = new Map<string, Set<string>>();
+    for (const command of commands) {
+      if (command.type === 'thread started') seen.delete(threadKey(command.thread));
+      if (command.type !== 'evaluate input') continue;
+      if (!this.isAwaitingInput(state, command)) continue;
+      const { thread, indices, state: name } = command;
+      const [only, other] = this.decisions(state, command).values();
+      if (other !== undefined) commands.push({ type: 'decide', thread, indices, state: name });
+      const key = JSON.stringify([name, state.data[threadKey(thread)]]);
+      const visited = seen.get(threadKey(thread)) ?? new Set();
+      if (only === undefined || other !== undefined || visited.has(key)) continue;
+      seen.set(threadKey(thread), visited.add(key));
+      const next = this.#machine.apply(state, only, thread);
+      state = next.state;
+      commands.push(...next.commands);
+    }
+    return { state, commands };
+  }
+}
+
+export function backoff(retrier: Retrier, count: number): Distribution {
+  const ms = Math.max(1, 1000 * Math.min(yearSeconds, backoffSeconds(retrier, count)));
+  return retrier.hasJitter ? uniform(0, ms) : constant(ms);
+}
+
+const threadAt = (control: WorkflowState, thread: ThreadId): Thread | null | undefined =>
+  thread.reduce<Thread | null | undefined>((at, slot) => at?.fork?.slots[slot], control);
+
+/** All threads that have not ended. */
+export function threadsOf(
+  control: WorkflowState,
+  thread: ThreadId = [],
+  indices: readonly number[] = [],
+): readonly (Position & Thread)[] {
+  if (control === null) return [];
+  const inner = (control.fork?.slots ?? []).flatMap((child, slot) =>
+    threadsOf(child, [...thread, slot], [...indices, child?.index ?? 0]),
+  );
+  return [{ ...control, thread, indices }, ...inner];
+}

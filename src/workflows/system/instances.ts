@@ -1,0 +1,62 @@
+/** The states of a definition, once for each item of the Maps around them, with names for nodes and timers. */
+import { type Graph, lineage, type Machine, type Node, nodeOf } from '../semantics/graph.ts';
+import type { Position } from '../semantics/protocol.ts';
+
+export interface Instance {
+  readonly node: Node;
+  /** `Charge card of item 2` */
+  readonly name: string;
+  /** The name as the id of a node: `Charge-card-of-item-2`. */
+  readonly key: string;
+}
+
+/** States and nodes that a system has besides those of the definition. */
+const reserved = [
+  ...['running', 'succeeded', 'failed', 'done', 'reading', 'failure'],
+  ...['workflow', 'decisions', 'execution', 'orchestrator', 'workflow-clock'],
+];
+
+export class Instances {
+  readonly all: Instance[] = [];
+  readonly #graph: Graph;
+  readonly #items: number;
+  readonly #byName = new Map<string, Instance>();
+
+  constructor(graph: Graph, items: number) {
+    this.#graph = graph;
+    this.#items = items;
+    const taken = new Set([...reserved, ...Object.getOwnPropertyNames(Object.prototype)]);
+    const add = ({ nodes }: Machine, suffix: string): void => {
+      for (const node of nodes) {
+        const name = `${node.name}${suffix}`;
+        const word = name.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, '-').replace(/^(?=[\d-]|$)/, 's');
+        let key = word;
+        for (let number = 2; taken.has(key); number++) key = `${word}-${number}`;
+        taken.add(key);
+        this.all.push({ node, name, key });
+        this.#byName.set(name, { node, name, key });
+        for (const machine of node.machines)
+          for (let index = 0; index < (node.type === 'Map' ? items : 1); index++)
+            add(machine, `${this.#suffix(node, index)}${suffix}`);
+      }
+    };
+    add(graph, '');
+  }
+
+  at({ state, indices }: Pick<Position, 'state' | 'indices'>): Instance {
+    const around = lineage(nodeOf(this.#graph, state)).slice(1);
+    const suffixes = around.map((node, level) => this.#suffix(node, indices.at(-1 - level) ?? 0));
+    return this.#byName.get(`${state}${suffixes.join('')}`) as Instance;
+  }
+
+  #suffix({ type }: Node, index: number): string {
+    return type === 'Map' && this.#items > 1 ? ` of item ${index + 1}` : '';
+  }
+}
+
+/** The state of an instance's name, and the items that it is in. */
+export function parseInstance(graph: Graph, name: string): readonly [Node, string] {
+  let own = name;
+  while (!graph.all.has(own) && / of item \d+$/.test(own)) own = own.replace(/ of item \d+$/, '');
+  return [nodeOf(graph, own), name.slice(own.length)];
+}

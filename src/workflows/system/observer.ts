@@ -1,0 +1,93 @@
+/** Which effects are in place, and which have happened twice, from the marks of the services and the engine. */
+import { isReadOnly } from '../checks/effects.ts';
+import type { Compensations } from '../checks/undo.ts';
+import { type Graph, isRetried, lineage } from '../semantics/graph.ts';
+import { parseInstance } from './instances.ts';
+
+export interface Observed {
+  /** Tasks whose effect is in place and has a compensation. */
+  readonly done: readonly string[];
+  /** Tasks that can be retried and have taken effect since they were entered, and keys of calls that have. */
+  readonly tried: readonly string[];
+  /** Tasks that took effect in an earlier attempt of a Parallel or Map, each after the name of that state. */
+  readonly carried: readonly (readonly [string, string])[];
+  readonly twice: readonly string[];
+}
+
+const added = (list: readonly string[], ...names: readonly string[]) =>
+  [...new Set([...list, ...names])].sort();
+
+export function observerOf(graph: Graph, compensations: Compensations) {
+  const isWithin = (task: string, outer: string): boolean => {
+    const [[node, items], [scope, scopeItems]] = [
+      parseInstance(graph, task),
+      parseInstance(graph, outer),
+    ];
+    return node !== undefined && lineage(node).includes(scope) && items.endsWith(scopeItems);
+  };
+  /** A compensation inside a Map reverses the task of its own item; one outside, that of every item. */
+  const reverses = (undo: string, task: string): boolean => {
+    const [[node, items], [undoNode, undoItems]] = [
+      parseInstance(graph, task),
+      parseInstance(graph, undo),
+    ];
+    return (
+      compensations.of.get(node)?.includes(undoNode) === true &&
+      (items.endsWith(undoItems) || undoItems.endsWith(items))
+    );
+  };
+
+  const afterEffect = (
+    observed: Observed,
+    task: string,
+    key: string | undefined,
+    isCertain: boolean,
+  ): Observed => {
+    const [node] = parseInstance(graph, task);
+    const stays = (one: string): boolean => !isCertain || !reverses(task, one);
+    const ids = isReadOnly(node)
+      ? []
+      : [...(isRetried(node) ? [task] : []), ...(key === undefined ? [] : [`${task} ${key}`])];
+    const isRepeated = ids.some(
+      (id) => observed.tried.includes(id) || observed.carried.some(([, one]) => one === id),
+    );
+    return {
+      done: added(
+        observed.done.filter(stays),
+        ...(isCertain && compensations.of.has(node) ? [task] : []),
+      ),
+      tried: added(observed.tried.filter(stays), ...ids),
+      carried: observed.carried.filter(([, one]) => stays(one)),
+      twice: isRepeated ? added(observed.twice, task) : observed.twice,
+    };
+  };
+
+  return {
+    initial: { done: [], tried: [], carried: [], twice: [] } as Observed,
+    on(
+      observed: Observed,
+      { name, data }: { readonly name: string; readonly data?: unknown },
+    ): Observed {
+      const { task, key } = (data ?? {}) as { readonly task: string; readonly key?: string };
+      if (name === 'done' || name === 'maybe-done')
+        return afterEffect(observed, task, key, name === 'done');
+      if (name === 'begins')
+        return {
+          ...observed,
+          tried: observed.tried.filter((one) => !isWithin(one, task)),
+          carried: observed.carried.filter(([scope]) => scope !== task),
+        };
+      if (name !== 'restarts') return observed;
+      const inside = observed.tried.filter((one) => isWithin(one, task));
+      const isNew = (one: string): boolean =>
+        !observed.carried.some(([scope, other]) => scope === task && other === one);
+      return {
+        ...observed,
+        carried: [
+          ...observed.carried,
+          ...inside.filter(isNew).map((one) => [task, one] as const),
+        ].sort(),
+      };
+    },
+  };
+}

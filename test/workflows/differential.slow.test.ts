@@ -1,0 +1,312 @@
+// The executor is tested against recordings of AWS. Whatever it does under random services, the other drivers must allow.
+import { expect, test } from 'vitest';
+import { createStepper, type LocalStep } from '../../src/model/machine/local-step.ts';
+import type { Process } from '../../src/model/machine/process.ts';
+import { AbstractMachine } from '../../src/workflows/analysis/abstract.ts';
+import { explore } from '../../src/workflows/analysis/explore.ts';
+import { type PathGraph, takesEffect, type Vertex } from '../../src/workflows/analysis/paths.ts';
+import { flowOf } from '../../src/workflows/engines/flow.ts';
+import {
+  type ExecutionResult,
+  execute,
+  type HistoryEvent,
+  workflowFindings,
+} from '../../src/workflows/index.ts';
+import {
+  errorsOf,
+  type Graph,
+  graphOf,
+  type Node,
+  nodeOf,
+} from '../../src/workflows/semantics/graph.ts';
+import { Driver } from '../../src/workflows/system/driver.ts';
+import { managedProcess } from '../../src/workflows/system/managed.ts';
+import { deepSized } from '../sizes.ts';
+import { input, randomServices, randomWorkflow } from './random-workflows.ts';
+
+const cases = Array.from({ length: deepSized(3000, 80) }, (_, seed) => {
+  const definition = randomWorkflow(seed);
+  const graph = graphOf(definition);
+  const canBeSilent = (name: string): boolean => {
+    const { waitsForWorker, timeout, heartbeat } = nodeOf(graph, name);
+    return waitsForWorker || timeout !== undefined || heartbeat !== undefined;
+  };
+  const executions: ExecutionResult[] = [];
+  for (let run = 0; run < 6 && (executions.at(-1)?.events.length ?? 0) < 400; run++)
+    executions.push(
+      execute(definition, { input, services: randomServices(seed * 10 + run, canBeSilent) }),
+    );
+  return {
+    seed,
+    definition,
+    graph,
+    executions: executions.filter(({ events }) => events.length < 400),
+  };
+});
+
+const isResponse = ({ type }: HistoryEvent): boolean =>
+  /^(Task|LambdaFunction)(Succeeded|Failed|TimedOut)$/.test(type);
+
+/** A field that is missing from the real data, which no other driver knows. */
+const hasDataError = ({ events }: ExecutionResult): boolean =>
+  events.some(
+    ({ type, cause }) =>
+      cause?.includes('could not be found') ||
+      cause?.includes('ResultPath') ||
+      type === 'MapIterationFailed',
+  );
+
+test('the executions end in every possible way', () => {
+  const statuses = cases.flatMap(({ executions }) => executions.map(({ status }) => status));
+  expect(new Set(statuses)).toEqual(new Set(['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'WAITING']));
+});
+
+/** Where a state leads, at its own level. `succeeded` is the last result of a task. */
+function exits(from: Vertex, succeeded: boolean | undefined): readonly Vertex[] {
+  const found: Vertex[] = [];
+  const inside = new Set([from]);
+  for (const vertex of inside)
+    for (const edge of vertex.out) {
+      const { to, kind, isRetry } = edge;
+      const isOwn = to.parent === from.parent && to.branch === from.branch;
+      if (kind === 'deadline' || kind === 'cancel') continue;
+      if (!isOwn || isRetry === true || (to.phase !== 'input' && to.phase !== 'ended'))
+        inside.add(to);
+      else if (succeeded === undefined || succeeded === takesEffect(edge)) found.push(to);
+    }
+  return found;
+}
+
+/** The first state that the graph does not allow. Each branch is followed on its own, as the graph does. */
+function deviation(graph: Graph, paths: PathGraph, execution: ExecutionResult): string | undefined {
+  const at = new Map<string, readonly Vertex[]>();
+  const results = new Map<string, boolean>();
+  const next = (vertices: readonly Vertex[]) =>
+    vertices.flatMap((one) => exits(one, results.get(one.node?.name ?? '')));
+  for (const event of execution.events) {
+    const node = graph.all.get(event.stateName ?? '');
+    if (node === undefined) continue;
+    if (isResponse(event)) results.set(node.name, event.type.endsWith('Succeeded'));
+    if (/^(Parallel|Map)StateStarted$/.test(event.type))
+      for (const branch of node.machines.keys()) at.delete(`${node.name} ${branch}`);
+    if (!event.type.endsWith('StateEntered')) continue;
+    const key = `${node.parent?.name} ${node.branch}`;
+    const before = at.get(key);
+    const starts = paths.vertices.filter(
+      (one) => one === paths.initial || one.in.some(({ kind }) => kind === 'fork'),
+    );
+    const now = [...new Set(before === undefined ? starts : next(before))].filter(
+      (one) => one.node === node,
+    );
+    if (now.length === 0) return `event ${event.id}: ${node.name}`;
+    at.set(key, now);
+    results.delete(node.name);
+  }
+  const { status } = execution;
+  if (status === 'WAITING' || status === 'TIMED_OUT' || hasDataError(execution)) return undefined;
+  const ends = next(at.get('undefined 0') ?? []).filter(({ phase }) => phase === 'ended');
+  return ends.some(({ failure }) => (failure === undefined) === (status === 'SUCCEEDED'))
+    ? undefined
+    : status;
+}
+
+test('every execution is a path of the analysis', () => {
+  for (const { seed, graph, executions } of cases) {
+    const paths = explore(new AbstractMachine(graph), () => true);
+    for (const execution of executions)
+      expect(deviation(graph, paths, execution), `seed ${seed}`).toBeUndefined();
+  }
+});
+
+test('every hang, lost compensation and repeated effect of an execution has a finding', () => {
+  const seen = { hangs: 0, leaks: 0, repeats: 0 };
+  for (const { seed, definition, graph, executions } of cases) {
+    const { findings, undoing } = workflowFindings(definition);
+    const kinds = new Set(findings.map(({ kind }) => kind));
+    const loops = JSON.stringify(definition).includes('"Choice"');
+    for (const execution of executions) {
+      const { status, events, error } = execution;
+      const count = (task: string) =>
+        events.filter(
+          (one) => isResponse(one) && one.stateName === task && one.type.endsWith('Succeeded'),
+        ).length;
+      if (status === 'WAITING' && ++seen.hangs) expect(kinds, `seed ${seed}`).toContain('waits');
+      const isLeft = [...undoing].some(([task, undo]) => count(task) > 0 && count(undo) === 0);
+      if (
+        status === 'FAILED' &&
+        error !== 'States.Runtime' &&
+        !hasDataError(execution) &&
+        isLeft &&
+        !loops &&
+        ++seen.leaks
+      )
+        expect(
+          kinds.has('half done') ||
+            findings.some(({ rule }) => /missing-(field|default)/.test(rule)),
+          `seed ${seed}`,
+        ).toBe(true);
+      const isRepeated = [...graph.all.keys()].some(
+        (task) => task.startsWith('Ship') && count(task) > 1,
+      );
+      if (isRepeated && !loops && ++seen.repeats) expect(kinds, `seed ${seed}`).toContain('twice');
+    }
+  }
+  for (const count of Object.values(seen)) expect(count).toBeGreaterThan(0);
+});
+
+/** Sends the events of a history to an engine. Each method says whether the engine was waiting for the event. */
+interface Port {
+  respond(task: string, error: string | undefined): boolean;
+  expire(state: string, timer: 'wait' | 'timeout' | 'heartbeat' | 'backoff' | 'deadline'): boolean;
+  decide(label: string): boolean;
+  status(): string;
+}
+
+function stepping(process: Process, given: unknown) {
+  const stepper = createStepper(process, 'workflow');
+  const sent: { readonly to: unknown; readonly message: Record<string, unknown> }[] = [];
+  const take = (step: LocalStep) => {
+    for (const effect of step.effects) if (effect.type === 'send') sent.push(effect as never);
+    return step.state;
+  };
+  let state = take(stepper.start(given));
+  return {
+    sent,
+    snapshot: () => state.snapshot,
+    send(event: { readonly type: string } & Record<string, unknown>): boolean {
+      const isHandled = stepper.handles(state, event);
+      if (isHandled) state = take(stepper.step(state, event));
+      return isHandled;
+    },
+    fire(pattern: RegExp): boolean {
+      const timer = state.timers.find(({ delay }) => pattern.test(delay));
+      if (timer !== undefined) state = take(stepper.fire(state, timer, timer.event));
+      return timer !== undefined;
+    },
+  };
+}
+
+function managedPort(driver: Driver): Port {
+  const { sent, snapshot, send, fire } = stepping(managedProcess(driver), undefined);
+  const delays = {
+    wait: ' waits',
+    timeout: ' does not answer',
+    heartbeat: ' sends no',
+    backoff: '-again',
+  };
+  return {
+    respond: (task, error) =>
+      send({
+        type: error === undefined ? 'succeeded' : 'failed',
+        from: task,
+        error,
+        number: sent.findLast(({ to }) => to === task)?.message.number,
+      }),
+    expire: (state, timer) =>
+      fire(timer === 'deadline' ? /^time limit/ : new RegExp(`^${state}${delays[timer]}`)),
+    decide: (type) => send({ type }),
+    status: () => (snapshot().status === 'done' ? String(snapshot().value) : 'running'),
+  };
+}
+
+function centralPort(driver: Driver): Port {
+  const request = (key: string, labels?: unknown) =>
+    ({
+      type: 'send',
+      to: 'log',
+      message: { type: 'request', key, ...(labels !== undefined && { labels }) },
+    }) as const;
+  const flow = flowOf(driver, {
+    call: (_, key, labels) => request(key, labels),
+    wait: (key) => request(key),
+    cancel: () => request(''),
+  });
+  const { sent, snapshot, send } = stepping(flow.process, { key: 'flow' });
+  const keyOf = (suffix: string) =>
+    sent.findLast(({ message }) => String(message.key).endsWith(suffix))?.message.key ?? '';
+  return {
+    respond: (task, error) =>
+      send({ type: error === undefined ? 'reply' : 'failed', key: keyOf(`.${task}`), error }),
+    expire: (state, timer) =>
+      send({
+        type: 'reply',
+        key: keyOf(timer === 'deadline' ? '.deadline' : `.${state}.${timer}`),
+      }),
+    decide(output) {
+      const offer = sent.findLast(
+        ({ message: { labels } }) => Array.isArray(labels) && labels.includes(output),
+      );
+      return send({ type: 'reply', key: offer?.message.key ?? '', output });
+    },
+    status: () => (snapshot().output?.status ?? 'running').replace('completed', 'succeeded'),
+  };
+}
+
+/** The first event that the engine does not accept. */
+function rejected(
+  graph: Graph,
+  port: Port,
+  { events, status }: ExecutionResult,
+): string | undefined {
+  for (const event of events) {
+    const { type, stateName: name = '', id } = event;
+    const node = graph.all.get(name) as Node;
+    let isAccepted = true;
+    if (/Scheduled$|^(Parallel|Map)StateStarted$/.test(type)) port.expire(name, 'backoff');
+    if (type === 'ChoiceStateEntered') {
+      const exit = events.find(
+        (one) => one.previousEventId === id && one.type === 'ChoiceStateExited',
+      );
+      const next = exit && events.find((one) => one.previousEventId === exit.id)?.stateName;
+      if (exit === undefined || next !== undefined)
+        port.decide(next === undefined ? `no rule of ${name} holds` : `${name} chooses ${next}`);
+    }
+    if (type === 'WaitStateExited') isAccepted = port.expire(name, 'wait');
+    else if (type === 'ExecutionTimedOut') isAccepted = port.expire('', 'deadline');
+    else if (isResponse(event) && type.endsWith('TimedOut'))
+      isAccepted = port.expire(name, node.heartbeat ? 'heartbeat' : 'timeout');
+    else if (isResponse(event)) isAccepted = port.respond(name, event.error);
+    if (!isAccepted) return `event ${id}: ${type} ${name}`;
+  }
+  const expected = {
+    SUCCEEDED: 'succeeded',
+    FAILED: 'failed',
+    TIMED_OUT: 'failed',
+    WAITING: 'running',
+  }[status];
+  return port.status() === expected ? undefined : `${port.status()}, not ${expected}`;
+}
+
+test.each([
+  ['managed', managedPort],
+  ['central', centralPort],
+])('every execution is a run of the %s engine', (_, portOf) => {
+  let compared = 0;
+  for (const { seed, graph, executions } of cases)
+    for (const execution of executions.filter((one) => !hasDataError(one)).slice(0, 3)) {
+      expect(
+        rejected(graph, portOf(new Driver(graph, 1)), execution),
+        `seed ${seed}`,
+      ).toBeUndefined();
+      compared++;
+    }
+  expect(compared).toBeGreaterThan(cases.length);
+});
+
+test('a service can raise an error for each handler, also for a Retrier and for the states around it', () => {
+  const task = {
+    Type: 'Task',
+    Resource: 'a',
+    Retry: [{ ErrorEquals: ['Busy', 'Throttled'] }],
+    End: true,
+  };
+  const branch = { StartAt: 'Call', States: { Call: task } };
+  const All = {
+    Type: 'Parallel',
+    Branches: [branch],
+    Retry: [{ ErrorEquals: ['Locked'] }],
+    End: true,
+  };
+  const graph = graphOf({ StartAt: 'All', States: { All } } as never);
+  expect(errorsOf(nodeOf(graph, 'Call'))).toEqual(['Busy', 'Locked', 'another error']);
+});

@@ -1,0 +1,407 @@
+// Each rule on a defect and on its fix. A finding that can be reproduced comes with mocks, which the executor has run.
+import { describe, expect, test } from 'vitest';
+import {
+  execute,
+  longestTime,
+  mockedServices,
+  readWorkflow,
+  workflowFindings,
+} from '../../src/workflows/index.ts';
+
+type States = Readonly<Record<string, object>>;
+
+const lambda = 'arn:aws:lambda:eu-west-1:123456789012:function:work';
+const api = (action: string) => ({ Resource: `arn:aws:states:::${action}` });
+const callback = api('sqs:sendMessage.waitForTaskToken');
+const task = (Next: string | null, ...more: readonly object[]) =>
+  Object.assign(
+    { Type: 'Task', Resource: lambda },
+    Next === null ? { End: true } : { Next },
+    ...more,
+  );
+const caught = (Next: string, error = 'States.ALL', more: object = {}) => ({
+  Catch: [{ ErrorEquals: [error], Next, ...more }],
+});
+const retried = (error = 'States.ALL') => ({ Retry: [{ ErrorEquals: [error] }] });
+const choice = (rule: object, Next: string, Default: string) => ({
+  Type: 'Choice',
+  Choices: [{ ...rule, Next }],
+  Default,
+});
+const machine = (States: States, more: object = {}) => ({
+  StartAt: Object.keys(States)[0],
+  States,
+  ...more,
+});
+const parallel = (branches: readonly States[], more: object) => ({
+  Type: 'Parallel',
+  Branches: branches.map((one) => machine(one)),
+  ...more,
+});
+const [Done, Failed] = [{ Type: 'Succeed' }, { Type: 'Fail', Error: 'Failed' }];
+const refund = { RefundCard: task('Failed', retried()), Failed };
+const isTrue = (Variable: string) => ({ Variable, BooleanEquals: true });
+const read = (definition: object) => readWorkflow(JSON.stringify(definition), 'test');
+const errorsIn = (definition: object) =>
+  workflowFindings(read(definition)).findings.filter(({ severity }) => severity === 'error');
+
+describe('one error, at the state to change, with mocks', () => {
+  test.each<[string, string, object]>([
+    [
+      'missing-compensation',
+      'Deliver',
+      machine({
+        ChargeCard: task('Pack'),
+        Pack: task('Deliver', caught('RefundCard')),
+        Deliver: task(null),
+        ...refund,
+      }),
+    ],
+    [
+      'missing-compensation',
+      'Ship',
+      machine({
+        ChargeCard: task('Ship'),
+        Ship: task(null, {
+          Catch: [...caught('Done', 'NoAddress').Catch, ...caught('RefundCard').Catch],
+        }),
+        Done,
+        ...refund,
+      }),
+    ],
+    [
+      'missing-compensation',
+      'Compute',
+      machine({
+        Up: task('Compute', api('elasticmapreduce:createCluster.sync')),
+        Compute: task('Down'),
+        Down: task(null, api('elasticmapreduce:terminateCluster')),
+      }),
+    ],
+    [
+      'missing-compensation',
+      'Pause',
+      machine(
+        {
+          AcquireLock: task('Pause'),
+          Pause: { Type: 'Wait', Seconds: 600, Next: 'ReleaseLock' },
+          ReleaseLock: task(null),
+        },
+        { TimeoutSeconds: 60 },
+      ),
+    ],
+    [
+      'missing-compensation',
+      'ChargeCard',
+      machine({ ChargeCard: task('Ship'), Ship: task(null, caught('Failed')), Failed }),
+    ],
+    [
+      'missing-compensation',
+      'Both',
+      machine({
+        Both: parallel([{ ChargeCard: task(null) }, { Ship: task(null) }], {
+          End: true,
+          ...caught('RefundCard', 'Busy'),
+        }),
+        ...refund,
+      }),
+    ],
+    [
+      'missing-compensation',
+      'Rejected',
+      machine({
+        ChargeCard: task('Screen'),
+        Screen: task('Fraud', caught('RefundCard')),
+        Fraud: choice(isTrue('$.isFraud'), 'Rejected', 'Done'),
+        Rejected: Failed,
+        Done,
+        ...refund,
+      }),
+    ],
+    [
+      'unbounded-wait',
+      'Ask',
+      machine({
+        Ask: task(null, {
+          Resource: `\${Send}`,
+          Parameters: { 'token.$': '$$.Task.Token', 'id.$': '$.order.id' },
+        }),
+      }),
+    ],
+    [
+      'duplicate-effect',
+      'ChargeCard',
+      machine({ ChargeCard: task(null, retried('Sandbox.Timedout')) }),
+    ],
+    [
+      'duplicate-effect',
+      'ChargeCard',
+      machine({ ChargeCard: task(null, retried(), { TimeoutSecondsPath: '$.limit' }) }),
+    ],
+    [
+      'duplicate-effect',
+      'PayOut',
+      machine({ PayOut: task(null, callback, retried(), { HeartbeatSeconds: 60 }) }),
+    ],
+    [
+      'duplicate-effect',
+      'Order',
+      machine({
+        Order: parallel([{ ChargeCard: task('Ship'), Ship: task(null) }], {
+          End: true,
+          ...retried(),
+        }),
+      }),
+    ],
+    [
+      'duplicate-effect',
+      'Each',
+      machine({
+        Each: {
+          Type: 'Map',
+          ItemsPath: '$.orders',
+          ItemProcessor: machine({ ChargeCard: task(null) }),
+          End: true,
+          ...retried(),
+        },
+      }),
+    ],
+    [
+      'uncaught-timeout',
+      'Pack',
+      machine({
+        Pack: task(null, callback, { HeartbeatSeconds: 60 }, caught('Failed', 'OutOfBoxes')),
+        Failed,
+      }),
+    ],
+    [
+      'missing-field',
+      'Build',
+      machine({
+        Build: task('Report', caught('Report')),
+        Report: task(null, { Parameters: { 'id.$': '$.id' } }),
+      }),
+    ],
+    [
+      'missing-field',
+      'Build',
+      machine(
+        {
+          Build: task('Report', caught('Report')),
+          Report: task(null, { Arguments: { id: '{% $states.input.id %}' } }),
+        },
+        { QueryLanguage: 'JSONata' },
+      ),
+    ],
+    [
+      'missing-field',
+      'Use',
+      machine({
+        Both: parallel([{ Build: task(null) }], { Next: 'Use' }),
+        Use: { Type: 'Pass', InputPath: '$.id', End: true },
+      }),
+    ],
+    [
+      'missing-catch',
+      'Load',
+      machine({
+        Extract: task('Convert', caught('Alert')),
+        Convert: task('Load', caught('Alert')),
+        Load: task(null),
+        Alert: task('Failed'),
+        Failed,
+      }),
+    ],
+    [
+      'infinite-loop',
+      'Ready',
+      machine({
+        Ready: choice(isTrue('$.ready'), 'Done', 'Poll'),
+        Poll: task('Ready', { ResultPath: '$.other' }),
+        Done,
+      }),
+    ],
+    [
+      'wait-exceeds-timeout',
+      'Pause',
+      machine({ Pause: { Type: 'Wait', Seconds: 60, End: true } }, { TimeoutSeconds: 10 }),
+    ],
+  ])('%#: %s at %s', (rule, state, definition) => {
+    expect(
+      errorsIn(definition).map((one) => [one.rule, one.states[0], 'reproduction' in one]),
+    ).toEqual([[rule, state, true]]);
+  });
+});
+
+describe('no error', () => {
+  test.each<[string, object]>([
+    [
+      'a saga in which every step is caught',
+      machine({
+        ChargeCard: task('Pack'),
+        Pack: task('Ship', caught('RefundCard')),
+        Ship: task(null, caught('RefundCard')),
+        ...refund,
+      }),
+    ],
+    [
+      'two tasks that release one lock',
+      machine({
+        AcquireLock: task('Work'),
+        Work: task('ReleaseLock', caught('ReleaseLockAfterError')),
+        ReleaseLock: task(null),
+        ReleaseLockAfterError: task('Failed'),
+        Failed,
+      }),
+    ],
+    [
+      'a fallback',
+      machine({
+        ChargeCard: task('Ship'),
+        Ship: task(null, caught('ShipByPost')),
+        ShipByPost: task(null, caught('RefundCard')),
+        ...refund,
+      }),
+    ],
+    [
+      'a payment that was declined',
+      machine({
+        ChargeCard: task('Paid'),
+        Paid: choice(isTrue('$.paid'), 'Ship', 'Failed'),
+        Ship: task(null, caught('RefundCard')),
+        ...refund,
+      }),
+    ],
+    [
+      'two Choices on the same field',
+      machine({
+        Wanted: choice(isTrue('$.hotel'), 'BookHotel', 'Fly'),
+        BookHotel: task('Fly', { ResultPath: null }),
+        Fly: task(null, caught('Booked', 'States.ALL', { ResultPath: null })),
+        Booked: choice(isTrue('$.hotel'), 'CancelHotel', 'Failed'),
+        CancelHotel: task('Failed'),
+        Failed,
+      }),
+    ],
+    [
+      'a Catch that keeps the input',
+      machine({
+        Build: task('Report', caught('Report', 'States.ALL', { ResultPath: '$.error' })),
+        Report: task(null, { Parameters: { 'id.$': '$.id', 'all.$': '$' } }),
+      }),
+    ],
+    [
+      'a field that is tested before it is read',
+      machine({
+        Build: task('Known', caught('Known')),
+        Known: choice({ Variable: '$.id', IsPresent: true }, 'Use', 'Done'),
+        Use: { Type: 'Pass', InputPath: '$.id', End: true },
+        Done,
+      }),
+    ],
+    [
+      'a retried call with an idempotency key',
+      machine({
+        ChargeCard: task(null, retried(), {
+          TimeoutSeconds: 5,
+          Parameters: { 'IdempotencyKey.$': '$.id' },
+        }),
+      }),
+    ],
+    [
+      'a retried read',
+      machine({
+        ChargeLookup: task(null, api('dynamodb:getItem'), retried(), { TimeoutSeconds: 5 }),
+      }),
+    ],
+  ])('%s', (_, definition) => {
+    expect(errorsIn(definition)).toEqual([]);
+  });
+
+  test('a loop with a counter, and an inner loop under a timeout, have no finding at all', () => {
+    const Count = { Type: 'Pass', Parameters: { 'n.$': 'States.MathAdd($.n, 1)' }, Next: 'More' };
+    const counted = machine({
+      Count,
+      More: choice({ Variable: '$.n', NumericLessThan: 3 }, 'Count', 'Done'),
+      Done,
+    });
+    const poll = { Poll: task('Ready'), Ready: choice(isTrue('$.ready'), 'Done', 'Poll'), Done };
+    const limited = machine({ All: parallel([poll], { End: true }) }, { TimeoutSeconds: 300 });
+    expect([counted, limited].flatMap((one) => workflowFindings(read(one)).findings)).toEqual([]);
+  });
+});
+
+test('the mocks of a finding make the executor charge twice', () => {
+  const definition = machine({
+    Order: parallel([{ ChargeCard: task('Ship'), Ship: task(null, { InputPath: '$.order' }) }], {
+      End: true,
+      ...retried(),
+    }),
+  });
+  const { mocks = null, input = null } = errorsIn(definition)[0]?.reproduction ?? {};
+  const { events, status } = execute(read(definition), {
+    input,
+    services: mockedServices(mocks, 'mocks'),
+  });
+  const charges = events.filter(
+    ({ type, stateName }) => stateName === 'ChargeCard' && type.endsWith('Succeeded'),
+  );
+  expect([charges.length, status]).toEqual([2, 'SUCCEEDED']);
+});
+
+test.each([
+  ['Ref', { Resource: { Ref: 'Review' } }, {}],
+  [
+    'DefinitionSubstitutions',
+    { Resource: `\${Step}` },
+    { DefinitionSubstitutions: { Step: { 'Fn::GetAtt': ['Review', 'Arn'] } } },
+  ],
+])('an activity behind %s of a template can wait forever', (_, resource, more) => {
+  const Properties = { Definition: machine({ Read: task(null, resource) }), ...more };
+  const Resources = {
+    Review: { Type: 'AWS::StepFunctions::Activity' },
+    Machine: { Type: 'AWS::StepFunctions::StateMachine', Properties },
+  };
+  expect(errorsIn({ Resources }).map(({ rule }) => rule)).toEqual(['unbounded-wait']);
+});
+
+test.each([
+  [{ Resource: lambda }, 900],
+  [{ Resource: `\${Unknown}` }, Number.POSITIVE_INFINITY],
+  [{ Resource: `arn:\${AWS::Partition}:states:::batch:submitJob.sync` }, Number.POSITIVE_INFINITY],
+  [{ ...callback, HeartbeatSeconds: 60 }, Number.POSITIVE_INFINITY],
+])('the longest time of %j is %d s', (fields, seconds) => {
+  expect(longestTime(read(machine({ Work: task(null, fields) }))).seconds).toBe(seconds);
+});
+
+test('between single quotes, a path keeps the backslash before a double quote', () => {
+  const Pick = { Type: 'Pass', InputPath: String.raw`$['a\"b']`, End: true };
+  const services = () => ({ result: { kind: 'never' } }) as const;
+  expect(execute(read(machine({ Pick })), { input: { 'a\\"b': 1 }, services }).output).toBe(1);
+});
+
+describe('the number of states grows with the size of the definition', () => {
+  const range = (count: number) => Array.from({ length: count }, (_, index) => index);
+
+  test('40 branches', () => {
+    const branches = range(40).map((index) => ({
+      [`A${index}`]: task(`B${index}`),
+      [`B${index}`]: task(null),
+    }));
+    const { isComplete, distinct } = workflowFindings(
+      read(machine({ All: parallel(branches, { End: true }) })),
+    );
+    expect([isComplete, distinct < 40 * 10]).toEqual([true, true]);
+  });
+
+  test('5,000 tasks, which can be stopped', () => {
+    const steps = range(5000).map((index) => [
+      `Step${index}`,
+      task(index < 4999 ? `Step${index + 1}` : null),
+    ]);
+    const definition = read(machine(Object.fromEntries(steps)));
+    expect(workflowFindings(definition)).toMatchObject({ isComplete: true, distinct: 10_002 });
+    expect(longestTime(definition).seconds).toBe(5000 * 900);
+    expect(workflowFindings(definition, { signal: { aborted: true } }).isComplete).toBe(false);
+  });
+});

@@ -1,0 +1,47 @@
+// A check explores all interleavings of the branches, and the findings follow one branch at a time. Their results agree.
+import { expect, test } from 'vitest';
+import { check } from '../../src/index.ts';
+import { executedWorkflow } from '../../src/workflows/engines/index.ts';
+import { workflowFindings } from '../../src/workflows/index.ts';
+import { deepSized } from '../sizes.ts';
+import { randomWorkflow } from './random-workflows.ts';
+
+test.each([
+  ['managed', deepSized(600, 40)],
+  ['central', deepSized(200, 15)],
+])('a check under the %s engine agrees with the findings', (engine, count) => {
+  const seen = new Set<string>();
+  for (let seed = 0; seed < count; seed++) {
+    const definition = randomWorkflow(seed, 2);
+    if (JSON.stringify(definition).length > 2500) continue;
+    const { findings } = workflowFindings(definition);
+    const { properties } = check(executedWorkflow(definition, 'test'), {
+      parameters: { engine },
+      stopAtViolation: false,
+      maxStates: 3000,
+    });
+    const has = (pattern: RegExp): boolean =>
+      findings.some(({ rule, what }) => pattern.test(`${rule}: ${what}`));
+    /** `proves`: findings that imply a violation. `explains`: findings of which a violation implies one. */
+    const compare = (name: string, proves: RegExp, explains: RegExp): void => {
+      const verdict = properties.find((one) => one.name === name)?.verdict;
+      if (verdict === 'holds') expect(has(proves), `seed ${seed}: ${name} holds`).toBe(false);
+      if (verdict === 'violated')
+        expect(has(explains), `seed ${seed}: ${name} is violated`).toBe(true);
+      seen.add(`${name}: ${verdict}`);
+    };
+    compare(
+      'it never waits forever',
+      /^unbounded-wait/,
+      /^(unbounded-wait|infinite-loop|unbounded-loop)/,
+    );
+    compare(
+      'nothing stays half done',
+      /compensation: .*workflow (fails|ends) without/,
+      /without compensating|loop/,
+    );
+    compare('no step has its effect twice', /^no finding/, /^duplicate-effect|loop/);
+  }
+  for (const name of ['it never waits forever', 'nothing stays half done'])
+    expect([...seen]).toEqual(expect.arrayContaining([`${name}: holds`, `${name}: violated`]));
+});
