@@ -1,6 +1,6 @@
 /**
- * Carries out decisions: applies each to the state, with the crash that may be planned within it, and schedules
- * what follows. Crashes and restarts of nodes happen here too.
+ * Executes decisions: applies each to the state, with any crash planned within it, and schedules the resulting
+ * events. Also crashes and restarts nodes.
  */
 import type { Digest } from '../model/data/digest.ts';
 import { type Executed, isHeld, type NodeState } from '../model/node/node.ts';
@@ -51,7 +51,7 @@ export class Execution {
   /** Virtual time of the last fault, loss, operation or progress of accepted work, in microseconds. */
   disturbedAt = 0;
   readonly schedules: readonly NodeSchedule[];
-  /** Messages that nodes were processing when they crashed. They were dropped then; their second arrival is void. */
+  /** Messages that nodes were processing when they crashed. They were dropped then, so their queued event is ignored. */
   readonly abandoned = new Set<Pending>();
   readonly #instance: Instance;
   readonly #parts: ExecutionParts;
@@ -65,7 +65,7 @@ export class Execution {
     this.#instance = instance;
     this.#parts = parts;
     this.#progress = new Map(livenessOf(instance).map((one) => [one.address, one.progress]));
-    // Who keeps a trace gets objects that no other run has. Where a link has a capacity, equal messages are told apart.
+    // A traced run must not share objects with other runs, and a link with a capacity distinguishes equal messages.
     const remembers = parts.traceLevel === 'off' && !parts.planner.links.haveCapacities;
     this.#steps = remembers ? { step: steps.begin().step } : {};
     this.state = first.state;
@@ -148,7 +148,7 @@ export class Execution {
     return happens;
   }
 
-  /** Schedules what follows from the effects of a node's step. */
+  /** Schedules the events that result from a node's step. */
   follow(node: number, effects: readonly Executed[]): void {
     const { driver, injector, planner, recorder, timeline } = this.#parts;
     const schedule = this.scheduleOf(node);
@@ -231,7 +231,7 @@ export class Execution {
     }
   }
 
-  /** The length of the unforced end of the log that survived. Drawn at the restart: nothing depends on it before. */
+  /** How much of the unforced log tail survived the crash. Drawn at the restart, since nothing depends on it earlier. */
   #tail({ definition, tail }: NodeSchedule, length: number): number {
     if (tail === 'lost') return 0;
     if (tail === 'kept') return length;
@@ -263,7 +263,7 @@ export class Execution {
     schedule.awaitsDisk = true;
   }
 
-  /** After a crash the events that were scheduled for this life of the node are void. */
+  /** Invalidates the events that were scheduled for the node before its crash. */
   #clear(node: number): void {
     const { driver, faults, planner, recorder, timeline } = this.#parts;
     const schedule = this.scheduleOf(node);

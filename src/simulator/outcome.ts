@@ -1,4 +1,4 @@
-/** How a run ended: what its last state shows, and what only the run itself knows. */
+/** Classifies how a run ended, from its final state and from what the simulation observed. */
 
 import { truthOf } from '../model/data/user-functions.ts';
 import type { NodeId } from '../model/machine/effects.ts';
@@ -23,8 +23,8 @@ export interface Ending {
 }
 
 /**
- * How the run ended, by its last state. `isSuspended`: nodes were paused, or slow and needed, or messages were held
- * until the end, so that it could not go on, which the last state does not show.
+ * Classifies the final state. `isSuspended`: a paused node, a slow node that is needed, or held messages prevented
+ * progress, which the state does not show.
  */
 export function endingOf(instance: Instance, end: View, isSuspended = false): Ending {
   const { system } = instance;
@@ -47,7 +47,7 @@ export function endingOf(instance: Instance, end: View, isSuspended = false): En
 const mayItWait =
   'and the system has no `blocked` that says whether it may wait then (needsAllNodes: it may)';
 
-/** Whether nothing is left to wait for; undefined where the system does not say it. */
+/** Whether all work is finished; undefined if the system defines no `settled`. */
 export function isSettled(system: AnySystem, view: View): boolean | undefined {
   if (system.settled === undefined) return undefined;
   return truthOf(system.settled(view), `settled of "${system.name}"`);
@@ -73,28 +73,28 @@ export function needsSlowNodes(instance: Instance, end: State, slow: readonly No
   return endingOf(instance, viewOf(instance, { ...end, nodes })).outcome === 'blocked';
 }
 
-/** What a simulation knows of its end. */
+/** What the simulation observed at the end of a run. */
 export interface RunEnd {
-  /** Nothing was left that could happen. */
+  /** No event was left. */
   readonly isOver: boolean;
   readonly isSuspended: boolean;
   /** Virtual time of the end, and of the last fault, loss or operation, in microseconds. */
   readonly now: number;
   readonly disturbedAt: number;
-  /** It ended where a property was violated. */
+  /** The run stopped at a violation. */
   readonly isCutShort: boolean;
   /** What was planned and lies beyond the horizon. */
   readonly beyond: Unstarted | undefined;
 }
 
 /**
- * How a run ended. Its outcome is unknown where something planned lies beyond the horizon, where the last
- * fault or operation came shortly before it, and where a system without `settled` has something open.
+ * Classifies the end of a run. The outcome is unknown if something is planned after the horizon, if the last fault
+ * or operation was shortly before it, or if a system without `settled` has unfinished work.
  */
 export function endingOfRun(instance: Instance, end: View, run: RunEnd, metrics: Metrics): Ending {
   const { system } = instance;
   const shown = endingOf(instance, end, run.isSuspended);
-  // Who still waited when the run was ended might have gone on.
+  // Waiting processes might have made progress if the run had not stopped.
   if (run.isCutShort)
     return system.settled === undefined || shown.outcome === 'stuck'
       ? { outcome: 'unknown', reason: 'the run ends at its first violation' }
@@ -119,7 +119,7 @@ function unrestAtEnd(instance: Instance, run: RunEnd): string | undefined {
   return `${horizonWords(run)}, only ${calmMs} ms after the last fault or operation; a later horizon would tell`;
 }
 
-/** What is open at the end of a run whose system does not say when it has settled. */
+/** Describes the unfinished work of a system that defines no `settled`. */
 function openAtEnd(
   instance: Instance,
   end: View,
@@ -129,7 +129,7 @@ function openAtEnd(
   const when = run.isOver ? 'nothing more can happen' : horizonWords(run);
   const ended = operations.returned + operations.errors;
   const open = operations.arrived - ended;
-  // Machines that mark the end of no operation do not say which are open.
+  // If no operation was ever marked as ended, the machines may not mark ends at all.
   if (ended > 0 && open > 0)
     return `${when}, and ${open} operation${open === 1 ? ' has' : 's have'} no answer`;
   const goals = (instance.properties as readonly Property[]).filter(
@@ -143,7 +143,7 @@ function openAtEnd(
   if (run.isSuspended) return suspendedWords;
   // Every operation has ended, and the processes that accept work have none left.
   if (ended > 0 && livenessOf(instance).length > 0) return undefined;
-  // Without a goal nobody can tell what a lost message or a node that is down has left undone.
+  // Without a goal, it is unknown what a lost message or a crashed node has left unfinished.
   const isDisturbed = messages.dropped > 0 || end.all.some(({ up }) => !up);
   return run.isOver && (goals.length > 0 || !isDisturbed)
     ? undefined

@@ -1,7 +1,6 @@
 /**
- * What all runs of a system with the same parameters have in common: its instance, its first step, and
- * what the simulation asks of its nodes. `nodes` is a function of the parameters, so one answer serves
- * every run; with short runs, preparing them took as long as running them.
+ * Caches what all runs of a system with the same parameters share: the instance, the initial step and static facts
+ * about the nodes. For short runs, computing these takes as long as the run itself.
  */
 
 import { textOf } from '../model/data/differences.ts';
@@ -12,14 +11,14 @@ import { type Instance, instantiate } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { RememberedSteps } from './remembered-steps.ts';
 
-/** What a node can do at all, so that a simulation need not ask it after each step. */
+/** A node's capabilities, computed once rather than after each step. */
 export interface NodeFacts {
   readonly definition: NodeDefinition;
   readonly hasChoices: boolean;
   readonly hasImmediate: boolean;
   readonly hasOperations: boolean;
   readonly hasClock: boolean;
-  /** What it does when it starts. */
+  /** The effects of starting the node. */
   readonly start: readonly Executed[];
 }
 
@@ -53,7 +52,7 @@ export function preparedFor(
   return prepared;
 }
 
-/** The same with the operations of a workload. A machine starts without them, so nothing starts anew. */
+/** Adds the operations of a workload. The initial step does not depend on them and is reused. */
 export function withOperations(prepared: Prepared, asked: Asked): Prepared {
   const instance = withWorkload(prepared.instance, asked);
   if (instance === prepared.instance) return prepared;
@@ -70,7 +69,7 @@ const ofWorkloads = new WeakMap<
   { readonly asked: string; readonly steps: RememberedSteps }
 >();
 
-/** What an operation does to the state of its node depends on the workload that it belongs to. */
+/** The step cache is per workload, because the effect of an operation on its node's state depends on it. */
 function stepsFor(prepared: Prepared, asked: string | undefined): RememberedSteps {
   const last = ofWorkloads.get(prepared);
   if (last !== undefined && last.asked === asked) return last.steps;

@@ -1,4 +1,4 @@
-/** Replay: the decisions of a run file applied again. Nothing but the list decides what happens. */
+/** Replays the decisions of a run file. The list of decisions alone determines the run. */
 
 import { UserMistake } from '../model/data/errors.ts';
 import { inWords } from '../model/data/fields.ts';
@@ -22,14 +22,11 @@ export interface Replay {
   readonly trace: readonly TraceEntry[];
   readonly end: View;
   /**
-   * Whether the last state is the recorded one. A system that only writes its data in another form than when it was
-   * recorded is the same as long as the simulator makes the run again, effect by effect.
+   * Whether the final state is the recorded one. A system that stores its data in another form still counts as the
+   * same if the simulator reproduces the run, effect by effect.
    */
   readonly same: boolean;
-  /**
-   * How the run ended; undefined for a counterexample of the checker, which ends where it shows the
-   * violation and not where nothing more would happen.
-   */
+  /** How the run ended. Undefined for a counterexample of the checker, which stops at the violation. */
   readonly ending: Ending | undefined;
   /** The invariants, transition properties and properties of histories that the run violates, by name. */
   readonly violated: readonly string[];
@@ -39,7 +36,7 @@ export interface Replay {
   readonly about?: {
     readonly property: string;
     readonly kind: Property['kind'];
-    /** For an endless execution: how many decisions come before its cycle. */
+    /** For a lasso: the number of decisions before its cycle. */
     readonly loopsFrom?: number;
   };
 }
@@ -92,7 +89,7 @@ export function replayPrefix(
   for (const [index, { atUs, decision }] of decisions.entries()) {
     try {
       const step = apply(instance, state, decision, options);
-      // A state with an immediate choice open belongs to the step: nobody judges it.
+      // A state with a pending immediate choice is in the middle of a step, so no property is evaluated in it.
       if (openImmediateChoices(instance, step.state).length === 0) {
         const after = viewOf(instance, step.state);
         judge(before, after);
@@ -136,8 +133,8 @@ export function replayPrefix(
 }
 
 /**
- * What is claimed only under a timing or without faults is judged when the file names it: the check that
- * wrote the file knew that the claim applies.
+ * A property with `claimedUnder` is evaluated only if the file names it: the check that wrote the file has
+ * established that its conditions apply.
  */
 export function isJudged(
   { claimedUnder, name }: Property,
@@ -146,12 +143,12 @@ export function isJudged(
   return claimedUnder === undefined || name === property;
 }
 
-/** A run, and of what fuzzing found a run that is stuck: such a file is about no property. */
+/** True for a simulated run, and for a stuck run found by fuzzing, which names no property. */
 function endsWhereNothingMoves({ origin, property }: RunFile['header']): boolean {
   return origin === 'run' || (origin === 'fuzz' && property === undefined);
 }
 
-/** What the file shows that its states do not: a goal out of reach, or one that never comes. */
+/** The liveness or reachability property that the file is about, which no single state shows. */
 function aboutOf(
   properties: readonly Property[],
   { property: name, loopsFrom }: RunFile['header'],

@@ -1,4 +1,4 @@
-/** A run: one scenario, one seed, judged by the system's properties. */
+/** Runs one deterministic simulation and evaluates the system's properties. */
 
 import { refuseUnknownFields } from '../model/data/fields.ts';
 import { OwnObjects } from '../model/data/sharing.ts';
@@ -50,7 +50,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const faults = legalSchedule(instance, asked.faults);
   const settings = options.horizonMs === undefined ? reachingAll(asked) : asked;
   const judge = judgeOf(instance);
-  // Forbidden for the whole run at once, since predicates must be pure too.
+  // Clocks and randomness are forbidden for the whole run, since predicates must be pure too.
   const { histograms, listener, trace = false } = options;
   const traceLevel = typeof trace === 'string' ? trace : trace ? 'full' : 'off';
   const recording = {
@@ -74,14 +74,15 @@ export function run(system: AnySystem, options: RunOptions): Run {
 
   const end = viewOf(instance, simulation.state);
   const metrics = simulation.metrics();
-  // A history is judged when the run is over; any other violation ends it.
+  // Linearizability is checked when the run is over. Any other violation ends the run.
   const isCutShort = judged.some((one) => isViolated(one) && one.kind !== 'linearizable');
   const { isOver, now, disturbedAt } = simulation;
-  // A system with `settled` is stuck there. With fewer operations than it declares it may miss its goal.
+  // A system with `settled` is reported as stuck instead. With other operations than it declares, it may miss its
+  // goal.
   const isOwnEnd = isOver && !isCutShort && isUndisturbed(metrics);
   const mayLose = isOwnEnd && system.settled === undefined && !operations && !workload;
   const lost = mayLose ? lostGoals(instance, simulation.state) : [];
-  // No fairness asks for operations: an execution may end without them.
+  // Fairness does not force operations to start, so an execution may end without them.
   const atEnd = isOwnEnd ? judge.verdictsAtEnd() : [];
   const ended = atEnd.length > 0 && isDeadEnd(instance, simulation.state, false) ? atEnd : [];
   const properties = [...judged, ...lost.map(lostVerdict), ...ended];
@@ -92,7 +93,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
     : beyondHorizon(settings, instance, simulation.state, simulation.pausedNodes);
   const ending = { isOver, isSuspended, isCutShort, now, disturbedAt, beyond };
   const { outcome, reason } = endingOfRun(instance, end, ending, metrics);
-  // A `reachable` property that was not reached leaves the verdict alone; a spent budget does not.
+  // An unreached `reachable` property does not affect the verdict, but an exhausted budget does.
   const unsure =
     (outcome === 'unknown' && isWaiting(instance, end)) ||
     properties.some(({ kind, verdict }) => kind === 'linearizable' && verdict === 'unknown');
@@ -122,7 +123,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
     traceLevel,
     trace: simulation.trace,
     start: simulation.start,
-    // Without a trace, states may be those of other runs, which a program must not change.
+    // Without a trace, states may be shared with other runs, so the caller gets a copy.
     end: traceLevel === 'off' ? shownView(new OwnObjects())(end) : end,
   };
 }
@@ -136,7 +137,7 @@ const lostVerdict = ({ name, kind }: Property): PropertyVerdict => ({
   exercised: true,
 });
 
-/** Whether nothing happened that a check has to allow first. */
+/** Whether no fault occurred. */
 function isUndisturbed({ messages, crashes, failedWrites, lostForces }: Metrics): boolean {
   return messages.dropped + messages.duplicated + crashes + failedWrites + lostForces === 0;
 }

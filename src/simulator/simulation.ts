@@ -1,6 +1,6 @@
 /**
- * The event loop of a run: it takes the earliest event, lets virtual time advance to it, and decides what it
- * means now. An event for a node that writes to its disk, is paused or is busy waits until the node is free.
+ * The event loop of the discrete-event simulation: it takes the earliest event, advances virtual time to it, and
+ * handles it. Events for a node that is writing to its disk, paused or busy are deferred.
  */
 
 import { Digest } from '../model/data/digest.ts';
@@ -39,15 +39,18 @@ import { microseconds } from './sampling.ts';
 import { Timeline } from './timeline.ts';
 import { isDriven, WorkloadDriver } from './workload/workload-driver.ts';
 
-/** More events than this at one time are a loop without delays, which would never reach the horizon. */
+/** More events at one instant indicate a zero-delay loop, which would never reach the horizon. */
 const mostAtOnce = 100_000;
-/** The same for one choice or timer of a process: in a queue each of its messages is copied with all others, which takes minutes. */
+/**
+ * A lower limit for one choice or timer: on a FIFO network each of its messages copies the whole queue, which takes
+ * minutes.
+ */
 const mostRepeatedAtOnce = 5_000;
 
-/** More messages than this on their way at one time mostly come from answers that cause several more each, until memory is full. */
+/** More messages in flight usually indicate a message storm, which would exhaust memory. */
 const mostOnTheirWay = 1_000_000;
 
-/** A run that ends at rest looks whether it is after this number of events, and after twice as many each time. */
+/** With `endsAtRest`, quiescence is first tested after this many events, and then at doubling intervals. */
 const firstLookForRest = 64;
 
 /** What a simulation keeps of a run, and what it measures. */
@@ -173,7 +176,7 @@ export class Simulation {
       }
       const pending = timeline.takeNext();
       if (pending === undefined) {
-        // The run ends with its last decision: void events do not advance time.
+        // The run ends with its last decision: ignored events do not advance time.
         timeline.now = execution.decidedAt;
         this.isOver = true;
         return;
@@ -218,7 +221,7 @@ export class Simulation {
     return this.#execution.schedules.flatMap(({ crashes }) => crashes.map(({ fault }) => fault));
   }
 
-  /** Whether a node is paused or messages are held at the end, so that the run says nothing about what follows. */
+  /** Whether a node is paused or messages are held at the end, which makes the outcome inconclusive. */
   get isSuspended(): boolean {
     return this.#faults
       .all()
@@ -248,7 +251,7 @@ export class Simulation {
     return isAtRest(this.instance, state, (index) => this.#execution.scheduleOf(index).crashes);
   }
 
-  /** Whether a crash, a cancelled timer or a newer timer has made the event void. */
+  /** Whether a crash, a cancellation or a newer timer has invalidated the event. */
   #isVoid(pending: Pending): boolean {
     switch (pending.kind) {
       case 'fault':
@@ -350,7 +353,7 @@ export class Simulation {
     }
   }
 
-  /** Does what a fault that begins or ends asks for. */
+  /** Executes an action of the fault injector. */
   #carryOut(action: FaultAction): void {
     const execution = this.#execution;
     switch (action.type) {
@@ -380,7 +383,7 @@ export class Simulation {
     }
   }
 
-  /** The result of the forced write that ends. */
+  /** The result of the forced write that is completing. */
   #diskAnswer(id: string): DiskAnswer['type'] {
     const { failedWrite, lostForce } = this.#faults.node(id);
     const strikes = (fault: string, probability: number): boolean =>
@@ -389,7 +392,7 @@ export class Simulation {
     return strikes('lost force', lostForce) ? 'loseForce' : 'durable';
   }
 
-  /** Plans what a node can do by itself; a node that is down or writes to its disk does so when it is back. */
+  /** Schedules a node's choices and operations. A node that is down or writing does this when it is free again. */
   #offer(index: number): void {
     const node = this.#execution.node(index);
     if (node.up && !isHeld(node))
@@ -409,7 +412,8 @@ export class Simulation {
       : nextOperation(definition, execution.node(node), position);
     if (operation === undefined) return;
     const running = runningAt(execution.node(node), address);
-    // The state may have changed since the operation was planned. It is planned again when the state fits.
+    // The state may have changed since the operation was scheduled. It is scheduled again once the machine accepts
+    // it.
     if (running === undefined || !stepper.handles(running.state, operation)) return;
     const decision: ActingDecision = { type: 'invoke', process: address, operation };
     const begun = driver?.begin(address);
@@ -431,7 +435,7 @@ export class Simulation {
 const readsClock = ({ processes, families }: NodeDefinition): boolean =>
   [...processes, ...families.values()].some(({ process }) => process.clock === true);
 
-/** The choice or timer of a process, by name; undefined for what others cause. */
+/** The name of a process's own choice or timer; undefined for other events. */
 function ownAct(pending: Pending): string | undefined {
   if (pending.kind === 'timer') return `${pending.process} ${pending.timer.id}`;
   if (pending.kind !== 'choice') return undefined;

@@ -1,4 +1,4 @@
-/** `init`: a system that runs, and its test, as files to change. */
+/** `init`: writes a working example system and its test. */
 import { readFile } from 'node:fs/promises';
 import { UserMistake } from '../../index.ts';
 import { writeText } from '../files/files.ts';
@@ -6,7 +6,7 @@ import { exists } from '../files/reading.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { wrapped } from '../output/layout.ts';
 
-/** The programs that are copied; the package has the docs, as the repository does. */
+/** The examples to copy. The package ships the docs too. */
 const examples = new URL('../../../docs/examples/', import.meta.url);
 
 /** The program for a name, and the name of its system. Other names get the default. */

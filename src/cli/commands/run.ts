@@ -78,7 +78,7 @@ function crashesOf(requests: readonly CrashRequest[]): readonly CrashFault[] {
   return requests.flatMap((request) => (request.kind === 'point' ? [request.fault] : []));
 }
 
-/** Refuses options for one run beside --runs, and options for many runs without it. */
+/** Rejects single-run options with --runs, and many-run options without it. */
 function refuseBesideMany(given: RunArguments, requests: readonly CrashRequest[]): void {
   if (given.runs === undefined) {
     const option = (['workers', 'against', 'parts', 'shard'] as const).find(
@@ -278,7 +278,7 @@ async function tableOf(
   return rows.length < of || rows.some(({ verdict }) => verdict === 'unknown') ? 3 : 0;
 }
 
-/** Where a table takes long, mostly because each client starts many operations. */
+/** Above this, a table is slow, usually because each client starts many operations. */
 const manyRows = 1000;
 
 /** The rows of the table, or after Ctrl-C those that were finished, and how many there are in all. */
@@ -300,10 +300,10 @@ async function rowsUntilInterrupt(
     for (const { row, of } of crashRows(system, options)) {
       rows.push(row);
       all = of;
-      // Two rows belong to each point.
+      // Each crash point has two rows.
       if (row.forMs === null) continue;
       const shorter = of > manyRows ? ', fewer with a shorter --horizon' : '';
-      // Most tables are there at once.
+      // Most tables finish before progress is worth showing.
       if (performance.now() - began > 1000)
         line.show({ what: `${counted(of, 'run')}${shorter}`, done: rows.length, of });
       // Lets Ctrl-C arrive between two points.

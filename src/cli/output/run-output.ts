@@ -26,7 +26,7 @@ import {
   settings,
 } from './words.ts';
 
-/** The contract of `run --json`. */
+/** The JSON output of `run --json`. */
 export function runJson(done: Run, settings: PresetSettings | undefined) {
   const { system, scenario, parameters, seed, faults, verdict, outcome, reason } = done;
   const { properties, metrics, digest, virtualMs } = done;
@@ -43,8 +43,7 @@ export function runJson(done: Run, settings: PresetSettings | undefined) {
     metrics,
     digest,
     virtualMs,
-    // Present if the preset of the faults also sets latencies or other conditions.
-    // The name in documents of earlier releases.
+    // Present if the fault preset also sets latencies or other conditions. The key is that of earlier releases.
     ...(settings === undefined ? {} : { weather: settings }),
   };
 }
@@ -144,7 +143,7 @@ function metricRows({ metrics, virtualMs, digest }: Run, alerts: Telling['alerts
     if (ratio !== null) rows.push([name, rounded(ratio)]);
   const { inRequests, everyClient, answerWithinMs } = availability;
   if (inRequests !== null && everyClient !== null) {
-    // Nobody can have waited too long in a run that is shorter than that.
+    // No request can be overdue in a run that is shorter than the deadline.
     const isTooShort = returned < arrived && virtualMs <= answerWithinMs;
     const served = isTooShort
       ? 'the run ended too early to tell how long clients wait'
@@ -175,7 +174,7 @@ interface CrashTableDetails {
   readonly command: string;
   /** How many rows were asked for. */
   readonly of: number;
-  /** The command that tells the run of that row. */
+  /** The command that shows the run of that row. */
   readonly commandFor: (row: CrashRow) => string;
 }
 

@@ -13,7 +13,7 @@ import {
 import { settledWords } from '../../reports/story/sentences.ts';
 import { joint, wrapped } from './layout.ts';
 
-/** The properties that no run judged, which a table of its verdicts leaves out. */
+/** Lists the properties that no run evaluated. */
 export function leftToCheck(
   { properties }: AnySystem,
   judged: readonly PropertyVerdict[],
@@ -65,7 +65,7 @@ export function checkVerdictWords(result: CheckResult, stoppedBy: string | undef
   }
 }
 
-/** Properties that hold because they were never asked anything. */
+/** Names the properties that hold vacuously. */
 function emptyWords(properties: CheckResult['properties']): string {
   const empty = properties.filter(({ exercised }) => !exercised).map(({ name }) => name);
   if (empty.length === 0) return '';
@@ -84,7 +84,7 @@ function whyUnknown({ complete, properties, bounds }: CheckResult): string {
     : `whether ${open.join(' and ')} ${open.length === 1 ? 'holds' : 'hold'} hangs on what lies beyond ${boundsWords(bounds)}, which is part of the question`;
 }
 
-/** The name of the bound that steps left: `its constraint`. */
+/** Names the bounds that the search reached: `its constraint`. */
 export function boundsWords(bounds: CheckResult['bounds']): string {
   const words = {
     constraint: 'its constraint',
@@ -165,7 +165,7 @@ export function durationsWords({ count, meanMs, maxMs, percentilesMs }: Duration
   return words.join(', ');
 }
 
-/** A share between 0 and 1 as `99.95 %`. Only a share of exactly 1 is printed as 100 %. */
+/** Formats a fraction as `99.95 %`. Only exactly 1 is printed as 100 %. */
 export function percent(share: number): string {
   const rounded = Math.round(share * 10_000) / 100;
   if (share < 1 && rounded === 100) return '> 99.99 %';

@@ -1,7 +1,7 @@
 /**
- * The injector begins and ends faults at the times of the schedule. A fault that lasts is kept among the active
- * faults, where the rest of the simulation looks it up; what must happen at once is returned as actions, which
- * the simulation carries out one by one.
+ * The fault injector starts and ends faults at their scheduled times. Lasting faults are added to the active faults,
+ * which the rest of the simulation queries. Immediate effects are returned as actions for the simulation to execute
+ * in order.
  */
 
 import type { NodeId } from '../../model/machine/effects.ts';
@@ -33,7 +33,7 @@ export type FaultAction =
   | { readonly type: 'apply'; readonly decision: Decision }
   | { readonly type: 'crash'; readonly fault: CrashFault }
   | { readonly type: 'restart'; readonly node: NodeId }
-  /** The node's disk may work again; then a node that is down because of it restarts. */
+  /** The node's disk may work again. If the node is down because of its disk, it restarts. */
   | { readonly type: 'repair'; readonly node: NodeId }
   | { readonly type: 'resume'; readonly node: NodeId }
   /** Held messages are in flight again. */
@@ -41,7 +41,7 @@ export type FaultAction =
   /** The rest of the current forced write takes `factor` times as long. */
   | { readonly type: 'repace'; readonly node: NodeId; readonly factor: number }
   | { readonly type: 'setClock'; readonly node: NodeId; readonly set: (clock: NodeClock) => void }
-  /** Crashes at points that no node has reached do not happen any more. */
+  /** Cancels the crash points that no node has reached yet. */
   | { readonly type: 'forgetCrashes' };
 
 type Actions = Generator<FaultAction, void>;
@@ -51,9 +51,9 @@ export class Injector {
   readonly #active: ActiveFaults;
   readonly #streams: Streams;
   readonly #timeline: Timeline;
-  /** Strobing clocks that are ahead now, or behind. */
+  /** Strobing clocks that are currently offset. */
   readonly #turned = new Set<Occurrence>();
-  /** Restarts for which a process asks by a mark. */
+  /** Restarts that a process triggers with a mark. */
   readonly #asked: RestartFault[] = [];
   #isHealed = false;
 
@@ -90,7 +90,7 @@ export class Injector {
     return atPoints;
   }
 
-  /** A process has left a mark. */
+  /** Handles a mark that a process has emitted. */
   marked(name: string): void {
     for (const fault of this.#asked) {
       if (fault.mark !== name) continue;
@@ -103,8 +103,8 @@ export class Injector {
   }
 
   /**
-   * A fault begins or ends. Each action must be carried out before the next one is taken, since the later ones
-   * depend on it. `view` shows the state, for partitions that depend on it.
+   * Starts or ends a fault. Execute each action before taking the next, because later ones depend on it. `view`
+   * returns the current state, for partitions that depend on it.
    */
   *happen({ occurrence, moment, at }: PendingFault, view: () => View): Actions {
     if (this.#isHealed) return;

@@ -1,4 +1,4 @@
-/** Legal schedules: faults have the form that the catalogue gives them, and name nodes of the system. */
+/** Validates fault schedules: each fault must match the catalogue and name nodes of the system. */
 import { UserMistake } from '../../model/data/errors.ts';
 import {
   aBoolean,
@@ -23,7 +23,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import { catalogue, type Entry, type Field, faultKinds } from './catalogue.ts';
 import { targetsLeader, validateLeaderCrash } from './leader.ts';
 
-/** Returns the schedule if it is legal for the system. Throws a {@link UserMistake} otherwise. */
+/** Returns the schedule if it is valid for the system. Throws a {@link UserMistake} otherwise. */
 export function legalSchedule(instance: Instance, schedule: Schedule): Schedule {
   refuseBadFaults(schedule);
   for (const [index, fault] of schedule.entries()) {
@@ -41,10 +41,7 @@ export function legalSchedule(instance: Instance, schedule: Schedule): Schedule 
   return schedule;
 }
 
-/**
- * Throws a {@link UserMistake} unless this is a list of faults that some system could have. `source` is where
- * the list comes from, such as a file.
- */
+/** Throws a {@link UserMistake} unless this is a well-formed list of faults. `source` names it in messages. */
 export function refuseBadFaults(faults: unknown, source?: string): asserts faults is Schedule {
   const prefix = source === undefined ? '' : `${source}: `;
   refuseMisfit(aList, faults, source ?? 'the faults');
