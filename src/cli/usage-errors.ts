@@ -22,8 +22,12 @@ const byLatency = 'latencies decide when the timers of a run fire; `check` has -
 /** Hints for options that belong to other commands. */
 const alternatives: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   check: {
-    ...{ '--seed': byScope, '--runs': byScope, '--scenario': byScope },
-    ...{ '--faults': byScope, '--crash': byScope, '--for': byScope },
+    '--seed': byScope,
+    '--runs': byScope,
+    '--scenario': byScope,
+    '--faults': byScope,
+    '--crash': byScope,
+    '--for': byScope,
   },
   run: { '--scope': byFaults, '--timing': byLatency },
   fuzz: {

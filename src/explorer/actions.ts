@@ -8,10 +8,10 @@ import {
   applyDecision,
   type ExplorerSession,
   jumpTo,
-  redone,
   returnToFile,
   type Settings,
-  undone,
+  stepBack,
+  stepForward,
   withSettings,
 } from './session.ts';
 
@@ -33,8 +33,8 @@ export const actions: Readonly<Record<string, Action>> = {
       );
     return { session: applyDecision(session, chosen.decision) };
   },
-  undo: (session) => ({ session: undone(session) }),
-  redo: (session) => ({ session: redone(session) }),
+  undo: (session) => ({ session: stepBack(session) }),
+  redo: (session) => ({ session: stepForward(session) }),
   jump: (session, _, { step }) => ({ session: jumpTo(session, step as number) }),
   return: (session) => ({ session: returnToFile(session) }),
   settings: (session, _, body) => ({ session: withSettings(session, settingsOf(body)) }),

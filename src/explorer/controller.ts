@@ -5,10 +5,10 @@ import { spaceTimePair } from '../reports/diagrams/space-time-pair.ts';
 import { commitmentHues, type Hue } from '../reports/page/palette.ts';
 import { actions } from './actions.ts';
 import { comparisonOf } from './comparison.ts';
-import { Finding } from './finding.ts';
 import { stateNames } from './machine-charts.ts';
 import { toReplay, toRunFileText } from './save.ts';
 import type { Searcher } from './search.ts';
+import { SearchTask } from './search-task.ts';
 import type { ExplorerSession } from './session.ts';
 import { present } from './view-model.ts';
 
@@ -29,7 +29,7 @@ export class SessionController {
   #presented: ReturnType<typeof present>;
   #version = 0;
   readonly #searcher: Searcher | undefined;
-  #finding: Finding | undefined;
+  #finding: SearchTask | undefined;
 
   /** Without a searcher, the page offers no search. */
   constructor(session: ExplorerSession, searcher?: Searcher) {
@@ -90,7 +90,7 @@ export class SessionController {
         throw new RequestError(400, `there is no property ${JSON.stringify(property)}`);
       if (this.#searcher === undefined) throw new RequestError(400, 'this page cannot search');
       this.#finding?.stop();
-      const finding: Finding = new Finding(
+      const finding: SearchTask = new SearchTask(
         this.#session,
         property as string | undefined,
         this.#searcher,
@@ -160,7 +160,8 @@ export class SessionController {
       const { same } = comparisonOf(this.#session, other.session);
       const whole = (one: ExplorerSession) => toReplay({ ...one, position: one.path.length - 1 });
       const [here, there] = spaceTimePair([whole(this.#session), whole(other.session)], same, {
-        ...{ rows: diagramRows, hues: this.#hues() },
+        rows: diagramRows,
+        hues: this.#hues(),
         titles: ['This run', other.name],
       });
       this.#pair = { path, other, here, there };

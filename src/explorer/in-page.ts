@@ -6,7 +6,7 @@ import { comparedWith } from './comparison.ts';
 import { RequestError, SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 import { handleSearches, isInWorker, pageSearcher } from './page-worker.ts';
-import { saved } from './save.ts';
+import { toRunFile } from './save.ts';
 import { openFile, openSession, type SessionOptions } from './session.ts';
 
 export interface InPageOptions extends SessionOptions {
@@ -59,7 +59,7 @@ export function inPage(
         const { name, text } = controller.runFile();
         return { name, url: dataUrl('application/jsonl', text) };
       },
-      link: () => linkOf(saved(controller.session)),
+      link: () => linkOf(toRunFile(controller.session)),
       openLink,
     },
   };

@@ -9,7 +9,7 @@ import { type ExplorerSession, here, isOnLoadedPath } from './session.ts';
  * The path up to the present state, as a run file for `replay`. A loaded path that was not changed is saved
  * as the loaded file, with its seed and times.
  */
-export function saved(session: ExplorerSession): RunFile {
+export function toRunFile(session: ExplorerSession): RunFile {
   const { instance, named, module, copies, loaded, path, position } = session;
   if (loaded !== undefined && isOnLoadedPath(session) && position === loaded.path.length - 1)
     return loaded.file;
@@ -50,7 +50,7 @@ function violatedNames(session: ExplorerSession): readonly string[] {
 
 /** The text of the run file: JSON Lines. */
 export function toRunFileText(session: ExplorerSession): string {
-  const { header, decisions, footer } = saved(session);
+  const { header, decisions, footer } = toRunFile(session);
   return [header, ...decisions, footer].map((line) => `${JSON.stringify(line)}\n`).join('');
 }
 

@@ -194,12 +194,12 @@ export function applyDecision(session: ExplorerSession, decision: Decision): Exp
 }
 
 /** Goes back one decision, unless the session is in the initial state. */
-export function undone(session: ExplorerSession): ExplorerSession {
+export function stepBack(session: ExplorerSession): ExplorerSession {
   return { ...session, position: Math.max(0, session.position - 1) };
 }
 
 /** Goes forward by one undone decision. */
-export function redone(session: ExplorerSession): ExplorerSession {
+export function stepForward(session: ExplorerSession): ExplorerSession {
   return { ...session, position: Math.min(session.path.length - 1, session.position + 1) };
 }
 

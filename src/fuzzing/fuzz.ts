@@ -9,7 +9,7 @@ import type { Instance } from '../model/system/instance.ts';
 import type { Property, PropertyVerdict, Verdict } from '../model/system/property.ts';
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import { mergeVerdicts } from '../simulator/merge-verdicts.ts';
-import { createStreams, legalSeed, type Seed } from '../simulator/random.ts';
+import { createStreams, type Seed, validateSeed } from '../simulator/random.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { type Attempt, attempt } from './attempt.ts';
 import { type Coverage, recordCoverage } from './coverage.ts';
@@ -84,7 +84,7 @@ export function* fuzzing(
   const { runs: asked = 200 } = options;
   if (!(Number.isSafeInteger(asked) && asked >= 1))
     throw new UserMistake(`the number of runs is ${asked}; it must be a whole number, 1 or more`);
-  const seed = legalSeed(options.seed ?? 1);
+  const seed = validateSeed(options.seed ?? 1);
   const session = begin(system, options);
   const streams = createStreams(seed, new Digest());
   let stopped = false;

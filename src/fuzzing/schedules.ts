@@ -8,7 +8,7 @@ import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { catalogue, faultKinds } from '../simulator/faults/catalogue.ts';
 import { crashPointsOf, pointName } from '../simulator/faults/crash-points.ts';
-import { promisesOf } from '../simulator/faults/promises.ts';
+import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { run } from '../simulator/run.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
 import { livenessOf } from '../simulator/unfinished.ts';
@@ -95,7 +95,7 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
     beginsBeforeMs: legalCount('beginsBeforeMs', options.beginsBeforeMs ?? 500, 1),
     lastsAtMostMs: legalCount('lastsAtMostMs', options.lastsAtMostMs ?? 500, 1),
     everyFaultEnds: options.everyFaultEnds ?? false,
-    diskLosses: options.diskLosses ?? promisesOf(instance).losesDisks,
+    diskLosses: options.diskLosses ?? faultModelOf(instance).losesDisks,
   };
   const asked = legalKinds(options.kinds ?? defaultKinds(instance)).filter(
     (kind) => (kind !== 'partition' && kind !== 'hold') || instance.nodes.length > 1,
@@ -138,11 +138,11 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
 }
 
 function defaultKinds(instance: Instance): readonly Fault['fault'][] {
-  const { survives } = promisesOf(instance);
+  const { tolerates } = faultModelOf(instance);
   return faultKinds.filter((kind) => {
     if (kind === 'crash' || kind === 'partition') return true;
     // Crashed nodes restart by themselves, and healing only ends other faults.
-    return kind !== 'restart' && kind !== 'heal' && survives(kind);
+    return kind !== 'restart' && kind !== 'heal' && tolerates(kind);
   });
 }
 

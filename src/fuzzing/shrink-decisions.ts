@@ -17,7 +17,7 @@ import { isTemporal, type Property, type UntimedTiming } from '../model/system/p
 import { fullScope } from '../model/system/scope.ts';
 import type { State } from '../model/system/state.ts';
 import type { View } from '../model/system/view.ts';
-import { isDeadEnd, isOpenAfter, lostGoals } from '../simulator/dead-ends.ts';
+import { isDeadEnd, isGoalPending, lostGoals } from '../simulator/dead-ends.ts';
 import { endingOf } from '../simulator/outcome.ts';
 
 /** The violation that must remain: of a property, or a run that is stuck. */
@@ -103,7 +103,7 @@ function endsWrongly(instance: Instance, states: readonly State[], violated: Vio
     let isOpen: boolean | undefined;
     for (const state of states)
       if (openImmediateChoices(instance, state).length === 0)
-        isOpen = isOpenAfter(violated, isOpen, viewOf(instance, state));
+        isOpen = isGoalPending(violated, isOpen, viewOf(instance, state));
     return isOpen === true;
   }
   const { kind, name } = violated;

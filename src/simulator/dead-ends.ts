@@ -43,7 +43,7 @@ export function livenessProperties(instance: Instance): readonly TemporalPropert
  * Whether the goal is still pending after this state, so that a run that ends here violates the property. `wasOpen`
  * is the result for the previous state, and undefined for the initial one.
  */
-export function isOpenAfter(
+export function isGoalPending(
   property: TemporalProperty,
   wasOpen: boolean | undefined,
   view: View,

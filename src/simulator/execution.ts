@@ -12,10 +12,10 @@ import type { TraceEntry, TraceLevel } from '../model/relation/trace.ts';
 import type { CrashFault } from '../model/situation/faults.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { State } from '../model/system/state.ts';
-import { drawByWeight } from './choosing.ts';
+import { drawByWeight } from './choices.ts';
 import { digestEffect } from './digest-effects.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
-import { type Due, firstStrike } from './faults/crash-points.ts';
+import { type Due, firstCrashIn } from './faults/crash-points.ts';
 import type { Injector } from './faults/injector.ts';
 import type { MetricsRecorder } from './metrics/recorder.ts';
 import { clearAfterCrash, type NodeSchedule, newSchedule } from './node-schedule.ts';
@@ -206,10 +206,10 @@ export class Execution {
         crashAfter === undefined ? decision : { ...decision, crashAfter },
         this.#steps,
       );
-    const { due, left } = firstStrike(schedule.crashes, tried, {
+    const { due, left } = firstCrashIn(schedule.crashes, tried, {
       received: decision.type === 'deliver' ? decision.message.type : undefined,
       isDecision: decision.type !== 'restart',
-      underWay: this.node(node).disk.writes.length,
+      writesInProgress: this.node(node).disk.writes.length,
     });
     schedule.crashes = left;
     return due;

@@ -26,7 +26,7 @@ interface Planned {
  * Extends the default or scenario horizon: if something is planned later, the run lasts that long after it. Used
  * only if the caller gave no horizon.
  */
-export function reachingAll(settings: RunSettings): RunSettings {
+export function extendHorizon(settings: RunSettings): RunSettings {
   const last = lastPlanned(settings);
   return last === undefined || last.atMs < settings.horizonMs
     ? settings

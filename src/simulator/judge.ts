@@ -12,7 +12,7 @@ import {
   type Verdict,
 } from '../model/system/property.ts';
 import { faultNames, type State } from '../model/system/state.ts';
-import { isOpenAfter, livenessProperties } from './dead-ends.ts';
+import { isGoalPending, livenessProperties } from './dead-ends.ts';
 
 export interface Judge {
   /** Evaluates the next state. Returns false once an invariant or a transition property is violated. */
@@ -82,7 +82,7 @@ export function judgeOf(instance: Instance): Judge {
         isDisturbed = faultNames.some((name) => state.faults[name] > 0);
         if (!isDisturbed)
           for (const property of toCome) {
-            open.set(property, isOpenAfter(property, open.get(property), view));
+            open.set(property, isGoalPending(property, open.get(property), view));
             if (!exercised.has(property) && isExercisedIn(property, view)) exercised.add(property);
           }
       }

@@ -167,7 +167,7 @@ function concerns(named: LinkRule['from'], node: NodeId): boolean {
  * Throws a {@link UserMistake} for a link rule with an unknown node or an invalid number, and for a latency that
  * assigns no region to a node.
  */
-export function refuseBadLinks(instance: Instance, settings: RunSettings): void {
+export function validateLinks(instance: Instance, settings: RunSettings): void {
   const { latency, links, messageBytes } = settings;
   const { network, nodes } = instance;
   if (latency.kind === 'regions') {

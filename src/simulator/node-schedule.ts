@@ -1,7 +1,7 @@
 /** The simulator's state for one node: timers, the current write, deferred events and planned crashes. */
 import type { Address } from '../model/machine/effects.ts';
 import type { CrashFault } from '../model/situation/faults.ts';
-import { ScheduledChoices } from './choosing.ts';
+import { ScheduledChoices } from './choices.ts';
 import type { NodeClock } from './clock.ts';
 import type { WatchedCrash } from './faults/crash-points.ts';
 import type { Pending, PendingTimer } from './pending.ts';

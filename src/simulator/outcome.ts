@@ -33,7 +33,7 @@ export function endingOf(instance: Instance, end: View, isSuspended = false): En
   if (settled !== false && work === undefined) return { outcome: 'recovered', reason: undefined };
   const reason: string | undefined = system.blocked?.(end);
   if (reason !== undefined) return { outcome: 'blocked', reason };
-  if (isSuspended) return { outcome: 'blocked', reason: suspendedWords };
+  if (isSuspended) return { outcome: 'blocked', reason: suspendedReason };
   if (work !== undefined && work.waitsFor === undefined)
     return { outcome: 'stuck', reason: work.what };
   if (work !== undefined && system.blocked === undefined)
@@ -41,10 +41,10 @@ export function endingOf(instance: Instance, end: View, isSuspended = false): En
   const missing = system.blocked === undefined ? needsAllNodes(end) : undefined;
   return missing === undefined
     ? { outcome: 'stuck', reason }
-    : { outcome: 'unknown', reason: `${missing}, ${mayItWait}` };
+    : { outcome: 'unknown', reason: `${missing}, ${missingBlockedHint}` };
 }
 
-const mayItWait =
+const missingBlockedHint =
   'and the system has no `blocked` that says whether it may wait then (needsAllNodes: it may)';
 
 /** Whether all work is finished; undefined if the system defines no `settled`. */
@@ -58,7 +58,7 @@ export function isWaiting(instance: Instance, view: View): boolean {
   return !(isSettled(instance.system, view) ?? unfinishedIn(instance, view) === undefined);
 }
 
-const suspendedWords = 'a node is paused or too slow, or messages are held until the end';
+const suspendedReason = 'a node is paused or too slow, or messages are held until the end';
 
 /**
  * Whether the system needs nodes that are slow until the end: it would be blocked if they were down. A node that is
@@ -100,12 +100,12 @@ export function endingOfRun(instance: Instance, end: View, run: RunEnd, metrics:
       ? { outcome: 'unknown', reason: 'the run ends at its first violation' }
       : shown;
   if (shown.outcome === 'blocked') return shown;
-  if (run.beyond?.isPaused === true) return { outcome: 'blocked', reason: suspendedWords };
+  if (run.beyond?.isPaused === true) return { outcome: 'blocked', reason: suspendedReason };
   if (run.beyond !== undefined)
-    return { outcome: 'unknown', reason: `${horizonWords(run)}, before ${run.beyond.what}` };
+    return { outcome: 'unknown', reason: `${describeHorizon(run)}, before ${run.beyond.what}` };
   const reason =
     shown.outcome === 'stuck'
-      ? unrestAtEnd(instance, run)
+      ? recentDisturbance(instance, run)
       : system.settled === undefined
         ? openAtEnd(instance, end, run, metrics)
         : undefined;
@@ -113,10 +113,10 @@ export function endingOfRun(instance: Instance, end: View, run: RunEnd, metrics:
 }
 
 /** A system may need some time after a fault, a loss or a new operation. */
-function unrestAtEnd(instance: Instance, run: RunEnd): string | undefined {
+function recentDisturbance(instance: Instance, run: RunEnd): string | undefined {
   const calmMs = (run.now - run.disturbedAt) / 1000;
   if (run.isOver || calmMs >= quietMs(instance)) return undefined;
-  return `${horizonWords(run)}, only ${calmMs} ms after the last fault or operation; a later horizon would tell`;
+  return `${describeHorizon(run)}, only ${calmMs} ms after the last fault or operation; a later horizon would tell`;
 }
 
 /** Describes the unfinished work of a system that defines no `settled`. */
@@ -126,7 +126,7 @@ function openAtEnd(
   run: RunEnd,
   { operations, messages }: Metrics,
 ): string | undefined {
-  const when = run.isOver ? 'nothing more can happen' : horizonWords(run);
+  const when = run.isOver ? 'nothing more can happen' : describeHorizon(run);
   const ended = operations.returned + operations.errors;
   const open = operations.arrived - ended;
   // If no operation was ever marked as ended, the machines may not mark ends at all.
@@ -140,7 +140,7 @@ function openAtEnd(
       (from?.(end) ?? true) && (premise?.(end) ?? true) && goal(end) !== true,
   );
   if (missed !== undefined) return `${when}, and "${missed.name}" is not reached`;
-  if (run.isSuspended) return suspendedWords;
+  if (run.isSuspended) return suspendedReason;
   // Every operation has ended, and the processes that accept work have none left.
   if (ended > 0 && livenessOf(instance).length > 0) return undefined;
   // Without a goal, it is unknown what a lost message or a crashed node has left unfinished.
@@ -150,6 +150,6 @@ function openAtEnd(
     : `${when}, and the system does not say when it has settled`;
 }
 
-function horizonWords({ now }: RunEnd): string {
+function describeHorizon({ now }: RunEnd): string {
   return `the run ended at its horizon of ${now / 1000} ms`;
 }

@@ -3,7 +3,7 @@ import type { Address } from '../model/machine/effects.ts';
 import type { Timer } from '../model/machine/timers.ts';
 import type { RoutedEnvelope } from '../model/node/node.ts';
 import type { Fault } from '../model/situation/faults.ts';
-import type { ScheduledChoice } from './choosing.ts';
+import type { ScheduledChoice } from './choices.ts';
 import type { Timed } from './event-queue.ts';
 import type { Occurrence } from './faults/active-faults.ts';
 import type { Cause } from './workload/client-state.ts';

@@ -9,7 +9,7 @@ import { initialState, type Step } from '../model/relation/relation.ts';
 import { type Asked, withWorkload } from '../model/situation/workload.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { RememberedSteps } from './remembered-steps.ts';
+import { StepCache } from './step-cache.ts';
 
 /** A node's capabilities, computed once rather than after each step. */
 export interface NodeFacts {
@@ -26,11 +26,11 @@ export interface Prepared {
   readonly instance: Instance;
   readonly first: Step;
   readonly nodes: readonly NodeFacts[];
-  readonly steps: RememberedSteps;
+  readonly steps: StepCache;
 }
 
 const known = new WeakMap<AnySystem, Map<string, Prepared>>();
-const knownAtMost = 32;
+const maxCached = 32;
 
 /** Throws what {@link instantiate} throws, and what a machine throws that cannot start. */
 export function preparedFor(
@@ -46,7 +46,7 @@ export function preparedFor(
   let prepared = ofSystem.get(key);
   if (prepared === undefined) {
     prepared = prepare(instantiate(system, parameters));
-    if (ofSystem.size >= knownAtMost) ofSystem.clear();
+    if (ofSystem.size >= maxCached) ofSystem.clear();
     ofSystem.set(key, prepared);
   }
   return prepared;
@@ -64,16 +64,13 @@ export function withOperations(prepared: Prepared, asked: Asked): Prepared {
   return { ...prepared, instance, nodes, steps };
 }
 
-const ofWorkloads = new WeakMap<
-  Prepared,
-  { readonly asked: string; readonly steps: RememberedSteps }
->();
+const ofWorkloads = new WeakMap<Prepared, { readonly asked: string; readonly steps: StepCache }>();
 
 /** The step cache is per workload, because the effect of an operation on its node's state depends on it. */
-function stepsFor(prepared: Prepared, asked: string | undefined): RememberedSteps {
+function stepsFor(prepared: Prepared, asked: string | undefined): StepCache {
   const last = ofWorkloads.get(prepared);
   if (last !== undefined && last.asked === asked) return last.steps;
-  const steps = new RememberedSteps();
+  const steps = new StepCache();
   if (asked !== undefined) ofWorkloads.set(prepared, { asked, steps });
   return steps;
 }
@@ -100,7 +97,7 @@ function prepare(instance: Instance): Prepared {
       ),
     };
   });
-  return { instance, first, nodes, steps: new RememberedSteps() };
+  return { instance, first, nodes, steps: new StepCache() };
 }
 
 function actorOf(effect: Executed): string {

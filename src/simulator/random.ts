@@ -44,7 +44,7 @@ export function createStreams(seed: Seed, digest: Digest): Streams {
 }
 
 /** Validates the seed, or throws a {@link UserMistake}. A string of digits is the same seed as the number. */
-export function legalSeed(seed: unknown): Seed {
+export function validateSeed(seed: unknown): Seed {
   if (typeof seed === 'number' && Number.isSafeInteger(seed)) return seed;
   if (typeof seed === 'string' && seed !== '') return seed;
   throw new UserMistake(

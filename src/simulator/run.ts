@@ -11,15 +11,15 @@ import type { Property, PropertyVerdict, Verdict } from '../model/system/propert
 import { shownView } from '../model/system/shown-view.ts';
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import { isDeadEnd, lostGoals } from './dead-ends.ts';
-import { legalSchedule } from './faults/schedule.ts';
-import { beyondHorizon, reachingAll } from './horizon.ts';
+import { validateSchedule } from './faults/schedule.ts';
+import { beyondHorizon, extendHorizon } from './horizon.ts';
 import { judgeOf } from './judge.ts';
-import { refuseBadLinks } from './links.ts';
+import { validateLinks } from './links.ts';
 import type { Metrics } from './metrics/metrics.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { endingOfRun, isWaiting, needsSlowNodes } from './outcome.ts';
 import { preparedFor, withOperations } from './prepared.ts';
-import { legalSeed } from './random.ts';
+import { validateSeed } from './random.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import { Simulation } from './simulation.ts';
 
@@ -38,7 +38,7 @@ export function run<TSystem extends AnySystem>(
 export function run(system: AnySystem, options: RunOptions): Run {
   refuseNoSystem(system);
   refuseUnknownFields(options, runOptionFields, 'the options of a run');
-  const seed = legalSeed(options.seed);
+  const seed = validateSeed(options.seed);
   const named = scenarioOf(system, options.scenario);
   const scenario = named?.scenario;
   const asked = settingsOf(scenario, options);
@@ -46,9 +46,9 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const parameters = { ...scenario?.parameters, ...options.parameters };
   const prepared = withOperations(preparedFor(system, parameters), asked);
   const { instance } = prepared;
-  refuseBadLinks(instance, asked);
-  const faults = legalSchedule(instance, asked.faults);
-  const settings = options.horizonMs === undefined ? reachingAll(asked) : asked;
+  validateLinks(instance, asked);
+  const faults = validateSchedule(instance, asked.faults);
+  const settings = options.horizonMs === undefined ? extendHorizon(asked) : asked;
   const judge = judgeOf(instance);
   // Clocks and randomness are forbidden for the whole run, since predicates must be pure too.
   const { histograms, listener, trace = false } = options;

@@ -32,26 +32,26 @@ import type { RunListener } from './options.ts';
 import { nodeOf, type Pending } from './pending.ts';
 import { Planner } from './planner.ts';
 import type { Prepared } from './prepared.ts';
+import { isQuiescent } from './quiescence.ts';
 import { createStreams, type Seed, type Streams } from './random.ts';
-import { isAtRest } from './rest.ts';
 import type { RunSettings } from './run-settings.ts';
 import { microseconds } from './sampling.ts';
 import { Timeline } from './timeline.ts';
 import { isDriven, WorkloadDriver } from './workload/workload-driver.ts';
 
 /** More events at one instant indicate a zero-delay loop, which would never reach the horizon. */
-const mostAtOnce = 100_000;
+const maxEventsPerInstant = 100_000;
 /**
  * A lower limit for one choice or timer: on a FIFO network each of its messages copies the whole queue, which takes
  * minutes.
  */
-const mostRepeatedAtOnce = 5_000;
+const maxRepeatsPerInstant = 5_000;
 
 /** More messages in flight usually indicate a message storm, which would exhaust memory. */
-const mostOnTheirWay = 1_000_000;
+const maxInFlight = 1_000_000;
 
 /** With `endsAtRest`, quiescence is first tested after this many events, and then at doubling intervals. */
-const firstLookForRest = 64;
+const firstQuiescenceCheck = 64;
 
 /** What a simulation keeps of a run, and what it measures. */
 export interface Recording {
@@ -167,11 +167,11 @@ export class Simulation {
     let atOnce = 0;
     const repeated = new Map<string, number>();
     let events = 0;
-    let nextLook = this.#endsAtRest ? firstLookForRest : Number.POSITIVE_INFINITY;
+    let nextLook = this.#endsAtRest ? firstQuiescenceCheck : Number.POSITIVE_INFINITY;
     for (;;) {
       if (++events > nextLook) {
         nextLook *= 2;
-        this.isOver = this.#isAtRest();
+        this.isOver = this.#isQuiescent();
         if (this.isOver) return;
       }
       const pending = timeline.takeNext();
@@ -182,7 +182,7 @@ export class Simulation {
         return;
       }
       this.#busy.take(pending);
-      if (this.#isVoid(pending)) {
+      if (this.#isObsolete(pending)) {
         this.#busy.free();
         continue;
       }
@@ -194,14 +194,14 @@ export class Simulation {
         atOnce = 0;
         if (repeated.size > 0) repeated.clear();
       } else {
-        const own = ownAct(pending);
+        const own = spontaneousEventName(pending);
         const times = own === undefined ? 0 : (repeated.get(own) ?? 0) + 1;
         if (own !== undefined) repeated.set(own, times);
-        if (++atOnce > mostAtOnce || times > mostRepeatedAtOnce)
+        if (++atOnce > maxEventsPerInstant || times > maxRepeatsPerInstant)
           this.#refuseLoop(pending, atOnce - 1);
       }
       timeline.now = pending.at;
-      if (pending.kind === 'arrival' && timeline.size > mostOnTheirWay)
+      if (pending.kind === 'arrival' && timeline.size > maxInFlight)
         this.#refuseFlood(pending.envelope);
       const before = execution.state;
       this.#happen(pending);
@@ -241,23 +241,23 @@ export class Simulation {
       );
   }
 
-  /** Whether no node can ever change again; see {@link isAtRest}. */
-  #isAtRest(): boolean {
+  /** Whether no node can ever change again; see {@link isQuiescent}. */
+  #isQuiescent(): boolean {
     const { schedules, state } = this.#execution;
     const dependsOnTime = schedules.some(
       ({ definition }, index) => readsClock(definition) && state.nodes[index]?.up === true,
     );
     if (this.#timeline.faults > 0 || dependsOnTime) return false;
-    return isAtRest(this.instance, state, (index) => this.#execution.scheduleOf(index).crashes);
+    return isQuiescent(this.instance, state, (index) => this.#execution.scheduleOf(index).crashes);
   }
 
   /** Whether a crash, a cancellation or a newer timer has invalidated the event. */
-  #isVoid(pending: Pending): boolean {
+  #isObsolete(pending: Pending): boolean {
     switch (pending.kind) {
       case 'fault':
         return false;
       case 'ask':
-        return this.#driver?.isVoid(pending) === true;
+        return this.#driver?.isObsolete(pending) === true;
       case 'arrival':
         return this.#execution.abandoned.delete(pending);
       case 'timer': {
@@ -287,7 +287,7 @@ export class Simulation {
 
   #refuseFlood({ from, to, message }: Envelope): never {
     throw new UserMistake(
-      `more than ${mostOnTheirWay.toLocaleString('en')} messages are on their way at ${this.now / 1000} ms (one of them: ${message.type} from ${from} to ${to}); if a process answers each message with several, let it send fewer, or end the run earlier`,
+      `more than ${maxInFlight.toLocaleString('en')} messages are on their way at ${this.now / 1000} ms (one of them: ${message.type} from ${from} to ${to}); if a process answers each message with several, let it send fewer, or end the run earlier`,
     );
   }
 
@@ -315,7 +315,7 @@ export class Simulation {
         }
         schedule.writing = undefined;
         const { id } = schedule.definition;
-        execution.act(pending.node, { type: this.#diskAnswer(id), node: id });
+        execution.act(pending.node, { type: this.#writeResult(id), node: id });
         return;
       }
       case 'choice': {
@@ -345,7 +345,7 @@ export class Simulation {
       }
       case 'fault': {
         const view = () => viewOf(this.instance, execution.state);
-        for (const action of this.#injector.happen(pending, view)) this.#carryOut(action);
+        for (const action of this.#injector.happen(pending, view)) this.#execute(action);
         execution.disturbedAt = this.now;
         for (const index of execution.schedules.keys()) execution.noteUp(index);
         return;
@@ -354,7 +354,7 @@ export class Simulation {
   }
 
   /** Executes an action of the fault injector. */
-  #carryOut(action: FaultAction): void {
+  #execute(action: FaultAction): void {
     const execution = this.#execution;
     switch (action.type) {
       case 'apply':
@@ -384,7 +384,7 @@ export class Simulation {
   }
 
   /** The result of the forced write that is completing. */
-  #diskAnswer(id: string): DiskAnswer['type'] {
+  #writeResult(id: string): DiskAnswer['type'] {
     const { failedWrite, lostForce } = this.#faults.node(id);
     const strikes = (fault: string, probability: number): boolean =>
       probability > 0 && (probability >= 1 || this.#streams.draw(fault, id) < probability);
@@ -421,7 +421,7 @@ export class Simulation {
       execution.act(node, decision);
       return;
     }
-    this.#recorder.starting(begun.asking.isAgain ? undefined : address);
+    this.#recorder.starting(begun.asking.isRetry ? undefined : address);
     const isStarted = execution.act(node, decision);
     this.#recorder.starting(undefined);
     driver.begun(address, begun, isStarted);
@@ -436,7 +436,7 @@ const readsClock = ({ processes, families }: NodeDefinition): boolean =>
   [...processes, ...families.values()].some(({ process }) => process.clock === true);
 
 /** The name of a process's own choice or timer; undefined for other events. */
-function ownAct(pending: Pending): string | undefined {
+function spontaneousEventName(pending: Pending): string | undefined {
   if (pending.kind === 'timer') return `${pending.process} ${pending.timer.id}`;
   if (pending.kind !== 'choice') return undefined;
   const { process, event } = pending.choice;

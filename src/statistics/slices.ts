@@ -7,7 +7,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { presetSchedule, presetSettings } from '../simulator/faults/presets.ts';
 import type { Outcome, Run, RunOptions } from '../simulator/options.ts';
 import { preparedFor } from '../simulator/prepared.ts';
-import { legalSeed, type Seed } from '../simulator/random.ts';
+import { type Seed, validateSeed } from '../simulator/random.ts';
 import { run } from '../simulator/run.ts';
 import { scenarioOf } from '../simulator/run-settings.ts';
 import { type Figures, figuresOf } from './figures.ts';
@@ -57,7 +57,7 @@ export function runSlice(
 ): Slice {
   refuseNoSystem(system);
   const { runs: asked } = options;
-  legalSeed(options.seed);
+  validateSeed(options.seed);
   if (!(Number.isSafeInteger(asked) && asked >= 1))
     throw new UserMistake(`the number of runs is ${asked}; it must be a whole number, 1 or more`);
   const distributions = new Distributions();

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { parseRunFile, runFileText } from '../../src/cli/files/run-file.ts';
 import { openFile } from '../../src/explorer/index.ts';
-import { saved } from '../../src/explorer/save.ts';
+import { toRunFile } from '../../src/explorer/save.ts';
 import { jumpTo } from '../../src/explorer/session.ts';
 import { present } from '../../src/explorer/view-model.ts';
 import { type AnySystem, type RunFile, run, runFileOf } from '../../src/index.ts';
@@ -77,7 +77,7 @@ describe('a counterexample to Raft that a correction has made impossible', () =>
     const session = jumpTo(openFile(systemNamed('kv-raft'), file), 8);
     const { last, recorded } = present(session).shown;
     expect([last, recorded?.divergesAt, recorded?.decisions.length]).toEqual([8, 9, 10]);
-    expect(saved(session)).toEqual(file);
+    expect(toRunFile(session)).toEqual(file);
   });
 });
 

@@ -4,7 +4,7 @@ import { parseRunFile } from '../../src/cli/files/files.ts';
 import { autoStep, randomOffer } from '../../src/explorer/auto-step.ts';
 import { type Offer, offersOf } from '../../src/explorer/offers.ts';
 import { evaluateProperties } from '../../src/explorer/property-status.ts';
-import { saved, toRunFileText } from '../../src/explorer/save.ts';
+import { toRunFile, toRunFileText } from '../../src/explorer/save.ts';
 import {
   applyDecision,
   type ExplorerSession,
@@ -13,9 +13,9 @@ import {
   jumpTo,
   openFile,
   openSession,
-  redone,
   returnToFile,
-  undone,
+  stepBack,
+  stepForward,
   withSettings,
 } from '../../src/explorer/session.ts';
 import { present } from '../../src/explorer/view-model.ts';
@@ -116,12 +116,12 @@ describe('back and forth', () => {
         for (let step = session.position; step >= 0; step--) {
           expect(session.position).toBe(step);
           expect(digest(session)).toBe(digests[step]);
-          session = undone(session);
+          session = stepBack(session);
         }
         for (let step = 0; step < digests.length; step++) {
           expect(digest(jumpTo(session, step))).toBe(digests[step]);
           expect(digest(session)).toBe(digests[step]);
-          session = redone(session);
+          session = stepForward(session);
         }
       }),
       { numRuns: 40, seed: 2 },
@@ -133,7 +133,7 @@ describe('back and forth', () => {
     const two = take(began, ({ kind }) => kind === 'deliver');
     const decision = two.path[2]?.entry?.decision;
     if (decision === undefined) throw new Error('no decision');
-    expect(applyDecision(undone(two), decision).path).toHaveLength(3);
+    expect(applyDecision(stepBack(two), decision).path).toHaveLength(3);
     const back = jumpTo(two, 0);
     expect(take(back, ({ kind }) => kind === 'invoke').path).toHaveLength(3);
     expect(take(back, ({ kind }) => kind === 'crash').path).toHaveLength(2);
@@ -178,9 +178,9 @@ describe('a saved path', () => {
     for (const matches of doubt) session = take(session, matches);
     const agreement = evaluateProperties(session).find(({ name }) => name === 'AC1 agreement');
     expect(agreement).toMatchObject({ status: 'violated', isViolatedNow: true, at: [7] });
-    expect(saved(session).header.property).toBe('AC1 agreement');
-    expect(replay(impatient, saved(session)).violated).toContain('AC1 agreement');
-    expect(evaluateProperties(undone(session)).every(({ status }) => status !== 'violated')).toBe(
+    expect(toRunFile(session).header.property).toBe('AC1 agreement');
+    expect(replay(impatient, toRunFile(session)).violated).toContain('AC1 agreement');
+    expect(evaluateProperties(stepBack(session)).every(({ status }) => status !== 'violated')).toBe(
       true,
     );
   });
@@ -197,14 +197,14 @@ describe('a run file', () => {
     for (const { decision } of file.decisions) session = applyDecision(session, decision);
     expect(isOnLoadedPath(session)).toBe(true);
     expect(digest(session)).toBe(file.footer.state);
-    expect(saved(session)).toBe(file);
+    expect(toRunFile(session)).toBe(file);
   });
 
   test('is left by another choice and returned to', () => {
     const middle = jumpTo(openFile(twoPhaseCommit, file), 5);
     const away = take(middle, ({ kind }) => kind === 'crash');
     expect(isOnLoadedPath(away)).toBe(false);
-    expect(saved(away).header).toMatchObject({ origin: 'explorer' });
+    expect(toRunFile(away).header).toMatchObject({ origin: 'explorer' });
     const back = returnToFile(away);
     expect(back.position).toBe(5);
     expect(back.path).toHaveLength(file.decisions.length + 1);

@@ -8,7 +8,7 @@ import {
   exponential,
   uniform,
 } from '../../src/model/data/distribution.ts';
-import { createStreams, legalSeed, type Seed } from '../../src/simulator/random.ts';
+import { createStreams, type Seed, validateSeed } from '../../src/simulator/random.ts';
 import pinned from './first-draws.json' with { type: 'json' };
 
 const streamsOf = (seed: Seed) => createStreams(seed, new Digest());
@@ -111,9 +111,9 @@ describe('wrong input', () => {
     [() => uniform(5, 2), /uniform\(5, 2\): the maximum is 2; it must be at least the minimum, 5/],
     [() => exponential(Number.POSITIVE_INFINITY), /the mean is Infinity/],
     [() => exponential(1, -3), /the minimum is -3/],
-    [() => legalSeed(1.5), /the seed is 1\.5; it must be a whole number or a text, such as 1/],
-    [() => legalSeed(''), /the seed is ""/],
-    [() => legalSeed(undefined), /the seed is undefined/],
+    [() => validateSeed(1.5), /the seed is 1\.5; it must be a whole number or a text, such as 1/],
+    [() => validateSeed(''), /the seed is ""/],
+    [() => validateSeed(undefined), /the seed is undefined/],
   ];
   test('is told in one sentence', () => {
     for (const [action, sentence] of wrong) expect(action).toThrow(sentence);

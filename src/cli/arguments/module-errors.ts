@@ -8,8 +8,15 @@ import { likely, suggestion } from '../../model/data/errors.ts';
 /** The packages that the examples import. Any other name may be a package that is not installed. */
 const packages = ['counterpoint', 'xstate', 'fast-check', '@fast-check/vitest', 'vitest'];
 const subpaths = [
-  ...['simulator', 'checker', 'histories', 'fuzzing', 'statistics', 'protocols', 'patterns'],
-  ...['reports', 'files'],
+  'simulator',
+  'checker',
+  'histories',
+  'fuzzing',
+  'statistics',
+  'protocols',
+  'patterns',
+  'reports',
+  'files',
 ];
 const exported: Readonly<Record<string, readonly string[]>> = {
   counterpoint: Object.keys(counterpoint),

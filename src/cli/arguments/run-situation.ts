@@ -36,7 +36,7 @@ export function situationGiven({
 }
 
 /** The command-line arguments that select the same scenario, parameters and faults. */
-export function situationWords({
+export function situationArguments({
   scenario,
   set = {},
   workload,

@@ -20,7 +20,7 @@ import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { paint, table, wrapped } from '../output/layout.ts';
 import { answeredSoon } from '../output/smaller-question.ts';
-import { kindWords } from '../output/words.ts';
+import { describeKind } from '../output/words.ts';
 
 export interface ListArguments {
   readonly json?: boolean;
@@ -189,7 +189,7 @@ function entryText(entry: Entry, io: Io): string {
     ),
     section(
       'properties',
-      properties.map(({ name, kind, description }) => [name, description ?? kindWords(kind)]),
+      properties.map(({ name, kind, description }) => [name, description ?? describeKind(kind)]),
       io,
     ),
   ].join('');

@@ -3,7 +3,7 @@ import { type AnySystem, UserMistake } from '../../index.ts';
 import { release } from '../../model/release.ts';
 import { blockOf, blockSize, questionOf, type Slice, Total } from '../../statistics/index.ts';
 import { codeFingerprint } from '../arguments/code-fingerprint.ts';
-import { situationWords } from '../arguments/run-situation.ts';
+import { situationArguments } from '../arguments/run-situation.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { openParts, type Parts } from '../files/part-files.ts';
 import type { ExitCode, Io } from '../io.ts';
@@ -43,7 +43,7 @@ export async function partsCommand(
       options,
       question,
       properties,
-      situation: situationWords(given),
+      situation: situationArguments(given),
     },
     io,
   );

@@ -12,7 +12,7 @@ import {
 import { shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
 import type { RunArguments } from '../arguments/run-situation.ts';
-import { situationGiven, situationWords } from '../arguments/run-situation.ts';
+import { situationArguments, situationGiven } from '../arguments/run-situation.ts';
 import { machinesOf, type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
 import { nodesIn, refuseManagedCrash } from '../arguments/workflow-argument.ts';
 import { workloadArgument } from '../arguments/workload-argument.ts';
@@ -22,7 +22,7 @@ import { jsonDocument } from '../output/json-document.ts';
 import { manyJson, manyText } from '../output/many-output.ts';
 import { bar, statusLine } from '../output/progress.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
-import { unhandledIn, unheardField, unheardWarning } from '../output/unheard.ts';
+import { unhandledField, unhandledIn, unheardWarning } from '../output/unheard.ts';
 import { counted, exitOf, grouped, leftToCheck } from '../output/words.ts';
 import { slicesOf } from '../threads/run-pool.ts';
 
@@ -76,7 +76,7 @@ export async function manyCommand(
   const repeat = (seed: string): string => singleRunCommand(named, given, seed, io);
   io.out(
     json
-      ? jsonDocument({ ...manyJson(many, against, file), ...unheardField(unheard) })
+      ? jsonDocument({ ...manyJson(many, against, file), ...unhandledField(unheard) })
       : manyText(many, against, { command: commandOf(named, given, io), repeat, trace, file }, io) +
           (many.runs === 0 ? '' : leftToCheck(system, many.properties, io.width)) +
           unheardWarning(unheard, io.width),
@@ -146,7 +146,7 @@ async function writeFirstViolation(
 function commandOf({ typed }: NamedSystem, given: ManyArguments, io: Io): string {
   const words = ['run', typed, '--seed', String(given.seed), '--runs', String(given.runs)];
   if (given.against !== undefined) words.push('--against', given.against);
-  words.push(...situationWords(given));
+  words.push(...situationArguments(given));
   return `${io.calledAs} ${shellCommand(words)}`;
 }
 
@@ -157,6 +157,6 @@ function singleRunCommand(
   seed: string,
   io: Io,
 ): string {
-  const words = ['run', typed, '--seed', seed, ...situationWords(given), '--story'];
+  const words = ['run', typed, '--seed', seed, ...situationArguments(given), '--story'];
   return `${io.calledAs} ${shellCommand(words)}`;
 }

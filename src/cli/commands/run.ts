@@ -21,7 +21,7 @@ import { type CrashRow, type CrashTableOptions, crashRows } from '../../studies/
 import { type CrashRequest, crashRequest, shellCommand } from '../arguments/arguments.ts';
 import { faultsArgument } from '../arguments/faults-argument.ts';
 import type { RunArguments } from '../arguments/run-situation.ts';
-import { situationGiven, situationWords } from '../arguments/run-situation.ts';
+import { situationArguments, situationGiven } from '../arguments/run-situation.ts';
 import {
   asMistakeOf,
   machinesOf,
@@ -39,7 +39,7 @@ import { crashTableJson, crashTableText, pointOf, runJson, runText } from '../ou
 import { runPicture } from '../output/run-picture.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { exported, traceExport } from '../output/trace-export.ts';
-import { listeningForUnheard, unheardField, unheardWarning } from '../output/unheard.ts';
+import { unhandledField, unheardWarning, watchUnhandled } from '../output/unheard.ts';
 import { counted, exitOf } from '../output/words.ts';
 import { manyCommand } from './many.ts';
 import { partsCommand } from './many-parts.ts';
@@ -55,7 +55,7 @@ export async function runCommand(typed: string, given: RunArguments, io: Io): Pr
     throw new UserMistake(
       `--for ${given.for} says how long a crashed node is down, and no node crashes; add --crash NODE@before:1:MESSAGE`,
     );
-  refuseBesideMany(given, requests);
+  validateRunsOptions(given, requests);
   const named = await namedSystem(typed, io.cwd);
   const system = machinesOf(named);
   try {
@@ -79,7 +79,7 @@ function crashesOf(requests: readonly CrashRequest[]): readonly CrashFault[] {
 }
 
 /** Rejects single-run options with --runs, and many-run options without it. */
-function refuseBesideMany(given: RunArguments, requests: readonly CrashRequest[]): void {
+function validateRunsOptions(given: RunArguments, requests: readonly CrashRequest[]): void {
   if (given.runs === undefined) {
     const option = (['workers', 'against', 'parts', 'shard'] as const).find(
       (one) => given[one] !== undefined,
@@ -87,7 +87,7 @@ function refuseBesideMany(given: RunArguments, requests: readonly CrashRequest[]
     if (option === undefined) return;
     throw new UserMistake(`--${option} is for many runs; say how many, such as --runs 200`);
   }
-  refuseBesideParts(given);
+  validatePartsOptions(given);
   const option = (['story', 'picture', 'export'] as const).find((one) => given[one] !== undefined);
   if (option !== undefined)
     throw new UserMistake(
@@ -100,17 +100,17 @@ function refuseBesideMany(given: RunArguments, requests: readonly CrashRequest[]
 }
 
 /** More runs than this need too much memory when a record of each is kept. */
-const mostRecords = 1_000_000;
+const maxRecords = 1_000_000;
 
-function refuseBesideParts({ runs = 0, parts, shard, against, trace }: RunArguments): void {
+function validatePartsOptions({ runs = 0, parts, shard, against, trace }: RunArguments): void {
   if (parts === undefined) {
     if (shard !== undefined)
       throw new UserMistake(
         `--shard ${shard.index}/${shard.of} makes a part of the runs; add --parts DIR, where \`merge\` finds it`,
       );
-    if (runs > mostRecords)
+    if (runs > maxRecords)
       throw new UserMistake(
-        `--runs is ${runs}; more than ${mostRecords} need --parts DIR, which keeps sums and no record of each run`,
+        `--runs is ${runs}; more than ${maxRecords} need --parts DIR, which keeps sums and no record of each run`,
       );
     return;
   }
@@ -141,7 +141,7 @@ async function oneRun(
   const asked = await workloadArgument(given.workload, io);
   const options = { seed, ...situationGiven(given), ...asked };
   const isTold = given.story === true || asExport !== undefined || picture !== undefined;
-  const { listener: own, unheard } = listeningForUnheard(system, options);
+  const { listener: own, unheard } = watchUnhandled(system, options);
   const { listener, alertsOf } = listeningForAlerts(own);
   const done = withReportedVerdict(
     run(system, {
@@ -153,7 +153,7 @@ async function oneRun(
       histograms: hdrHistograms(),
     }),
   );
-  refuseUnreached(system, done, { ...settings, ...options }, faults);
+  assertCrashPointsReached(system, done, { ...settings, ...options }, faults);
   if (trace !== undefined) {
     const file = runFileOf(done, named.module);
     await writeRunFile(trace, { ...file, header: { ...file.header, system: named.typed } }, io);
@@ -163,7 +163,7 @@ async function oneRun(
   const written = asExport && (await exported(done, asExport, io));
   if (asExport !== undefined && written === undefined) return exitOf[done.verdict];
   const alerts = alertsOf(done);
-  const extra = { ...unheardField(unheard()), ...(alerts && { alerts }) };
+  const extra = { ...unhandledField(unheard()), ...(alerts && { alerts }) };
   if (json) io.out(jsonDocument({ ...runJson(done, settings), ...extra }));
   else
     io.out(
@@ -206,7 +206,7 @@ async function faultsOf(
  * Throws if a crash point never occurred, since the result would be that of a run without the crash. The message
  * lists the points that the node has in the same run without this fault.
  */
-function refuseUnreached(
+function assertCrashPointsReached(
   system: AnySystem,
   done: Run,
   options: { readonly seed: number | string },
@@ -226,11 +226,11 @@ function refuseUnreached(
   const points = [...times].map(([message, nth]) => `${nth > 1 ? `1..${nth}` : '1'}:${message}`);
   const own = faults.some(isMissed) ? '' : ` (a fault of scenario ${done.scenario})`;
   throw new UserMistake(
-    `${crashWords(missed)}${own} does not occur in this run; before or after, ${node} has ${points.join(', ') || 'no points at all'}${times.has(asked) ? '' : ` and no ${asked}`}`,
+    `${describeCrash(missed)}${own} does not occur in this run; before or after, ${node} has ${points.join(', ') || 'no points at all'}${times.has(asked) ? '' : ` and no ${asked}`}`,
   );
 }
 
-function crashWords({ node, point }: CrashFault): string {
+function describeCrash({ node, point }: CrashFault): string {
   return point === undefined
     ? `the crash of ${node}`
     : `the crash point ${node}@${point.moment}:${point.nth}:${point.message ?? point.any}`;
@@ -254,7 +254,7 @@ async function tableOf(
   const asked = await workloadArgument(given.workload, io);
   const options = { seed, ...situationGiven(given), ...asked };
   refuseManagedCrash(named, system, options, [request.node]);
-  const { listener, unheard } = listeningForUnheard(system, options);
+  const { listener, unheard } = watchUnhandled(system, options);
   const undisturbed = run(system, { ...options, listener });
   const crashes = {
     ...options,
@@ -270,7 +270,7 @@ async function tableOf(
   };
   io.out(
     json
-      ? jsonDocument({ ...crashTableJson(undisturbed, rows, of), ...unheardField(unheard()) })
+      ? jsonDocument({ ...crashTableJson(undisturbed, rows, of), ...unhandledField(unheard()) })
       : crashTableText(undisturbed, rows, { command, of, commandFor }, io) +
           unheardWarning(unheard(), io.width),
   );
@@ -325,6 +325,6 @@ function commandOf(
   io: Io,
 ): string {
   const words = ['run', typed, '--seed', String(given.seed)];
-  words.push(...situationWords({ ...given, scenario }));
+  words.push(...situationArguments({ ...given, scenario }));
   return `${io.calledAs} ${shellCommand(words)}`;
 }

@@ -6,7 +6,7 @@
 import { type Loops, type Schedule, UserMistake, type Workload } from '../../index.ts';
 import { anything, isRecord, record, refuseMisfit, shown } from '../../model/data/forms.ts';
 import { refuseBadLoops, refuseBadOperations } from '../../model/situation/workload-forms.ts';
-import { refuseBadFaults } from '../../simulator/faults/schedule.ts';
+import { validateFaults } from '../../simulator/faults/schedule.ts';
 import { jsonOf } from './json.ts';
 import { type Place, readText, sourceOf } from './reading.ts';
 
@@ -25,7 +25,7 @@ export async function readSchedule(path: string, place: Place = {}): Promise<Sch
         : `${source} is ${shown(value)}; it must be a list of faults, such as [{"fault":"loss","probability":0.1}]`,
     );
   const faults = Array.isArray(value) ? value : listIn(value, 'faults', source);
-  refuseBadFaults(faults, source);
+  validateFaults(faults, source);
   return faults;
 }
 

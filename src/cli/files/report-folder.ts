@@ -23,7 +23,8 @@ export async function prepareReport(
   if (await exists(data, place)) return;
   const { version, systems = [] } = kind;
   const start = JSON.stringify({
-    ...{ counterpoint: 'comparison', version },
+    counterpoint: 'comparison',
+    version,
     ...(systems.length > 0 && { systems }),
   });
   await writeText(data, `${start.slice(0, -1)}${unfinished}`, place);

@@ -2,7 +2,7 @@
 import { type RunFile, UserMistake } from '../../index.ts';
 import { isRecord } from '../../model/data/forms.ts';
 import { refuseBadLoops, refuseBadOperations } from '../../model/situation/workload-forms.ts';
-import { refuseBadFaults } from '../../simulator/faults/schedule.ts';
+import { validateFaults } from '../../simulator/faults/schedule.ts';
 import { decisionLine, footerLine, headerLine } from './file-schemas.ts';
 import { jsonOfLine } from './json.ts';
 import { type Place, readText, sourceOf } from './reading.ts';
@@ -77,7 +77,7 @@ function headerOf(line: Line, source: string): RunFile['header'] {
     );
   const header = valid(headerLine, head, line.what);
   const { faults, operations, workload } = header;
-  if (faults !== undefined) refuseBadFaults(faults, line.what);
+  if (faults !== undefined) validateFaults(faults, line.what);
   if (operations !== undefined) refuseBadOperations(operations, line.what);
   if (workload !== undefined) refuseBadLoops(workload, line.what);
   return header;

@@ -105,7 +105,7 @@ function pieces(word: string, width: number): readonly string[] {
 }
 
 /** A non-breaking space for {@link wrapped}: `crashes <= 1` stays on one line. */
-export const joint = '\u00a0';
+export const nonBreakingSpace = '\u00a0';
 
 /** Wraps text at spaces. Later lines are indented by `hanging` more columns than the first. */
 export function wrapped(text: string, width: number, indent = 0, hanging = 0): string {
@@ -122,7 +122,7 @@ export function wrapped(text: string, width: number, indent = 0, hanging = 0): s
     empty = false;
   }
   lines.push(line);
-  return `${lines.join('\n').replaceAll(joint, ' ')}\n`;
+  return `${lines.join('\n').replaceAll(nonBreakingSpace, ' ')}\n`;
 }
 
 /** With a capital letter, unless the text begins with a name. */

@@ -2,7 +2,7 @@
 import type { PropertyVerdict } from '../../index.ts';
 import type { Io } from '../io.ts';
 import { paintVerdict, table } from './layout.ts';
-import { kindWords, propertyNote } from './words.ts';
+import { describeKind, propertyNote } from './words.ts';
 
 export function propertyTable(
   properties: readonly PropertyVerdict[],
@@ -12,7 +12,7 @@ export function propertyTable(
     ['property', 'asked', 'verdict', ''],
     properties.map((property) => [
       property.name,
-      kindWords(property.kind),
+      describeKind(property.kind),
       paintVerdict(property.verdict, property.verdict, io.hasColour),
       propertyNote(property),
     ]),

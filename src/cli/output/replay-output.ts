@@ -7,7 +7,7 @@ import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { paint, paintVerdict, wrapped } from './layout.ts';
 import type { ReplayVerdict } from './replay-verdict.ts';
-import { counted, outcomeWords, settings } from './words.ts';
+import { counted, describeOutcome, settings } from './words.ts';
 
 type ReplayResult = OpenedRun & ReplayVerdict & { readonly system: string };
 
@@ -76,7 +76,7 @@ export function replayText(
     (replay.same || verdict !== 'unknown')
   )
     parts.push(
-      wrapped(outcomeWords(replay.ending.outcome, replay.ending.reason, replay.end), width),
+      wrapped(describeOutcome(replay.ending.outcome, replay.ending.reason, replay.end), width),
     );
   if (corrected !== undefined)
     parts.push('\n', recordedText(file, corrected.recordedVerdict, divergesAt, io));

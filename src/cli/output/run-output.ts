@@ -12,16 +12,16 @@ import type { Io } from '../io.ts';
 import { alertRows, type FiredAlert } from './fired-alerts.ts';
 import { paint, paintVerdict, table, wrapped } from './layout.ts';
 import { propertyTable } from './property-table.ts';
-import { runVerdictWords, violatedNames } from './run-verdict.ts';
+import { describeRunVerdict, violatedNames } from './run-verdict.ts';
 import { steppingText } from './stepping.ts';
-import { unstartedWords } from './unstarted.ts';
+import { describeUnstarted } from './unstarted.ts';
 import {
   counted,
-  durationsWords,
+  describeDurations,
+  describeMessages,
+  describeOutcome,
   leftToCheck,
-  messagesWords,
   milliseconds,
-  outcomeWords,
   percent,
   settings,
 } from './words.ts';
@@ -48,7 +48,7 @@ export function runJson(done: Run, settings: PresetSettings | undefined) {
   };
 }
 
-interface Telling {
+interface OutputOptions {
   readonly system: AnySystem;
   readonly command: string;
   readonly settings: PresetSettings | undefined;
@@ -58,22 +58,25 @@ interface Telling {
   readonly alerts?: readonly FiredAlert[] | undefined;
 }
 
-export function runText(done: Run, telling: Telling, io: Io): string {
+export function runText(done: Run, telling: OutputOptions, io: Io): string {
   const { system, command, settings, told, trace } = telling;
   const { width, hasColour } = io;
   const isViolated = violatedNames(done.properties).length > 0;
-  const unstarted = isViolated ? undefined : unstartedWords(done);
+  const unstarted = isViolated ? undefined : describeUnstarted(done);
   const parts = [
     `${paint('dim', command, hasColour)}\n\n`,
     wrapped(situation(done), width, 0, 2),
     ...settingLines(settings).map((line) => wrapped(`- ${line}`, width, 2, 2)),
     ...done.faults.map((fault) => wrapped(`- ${faultClause(fault)}`, width, 2, 2)),
     '\n',
-    wrapped(paintVerdict(done.verdict, runVerdictWords(done), hasColour), width),
+    wrapped(paintVerdict(done.verdict, describeRunVerdict(done), hasColour), width),
     // A run ends at a violation, so it has no outcome.
     isViolated
       ? ''
-      : wrapped(outcomeWords(done.outcome, done.reason, done.end, done.metrics.operations), width),
+      : wrapped(
+          describeOutcome(done.outcome, done.reason, done.end, done.metrics.operations),
+          width,
+        ),
     unstarted === undefined ? '' : wrapped(unstarted, width),
     '\n',
     told === undefined ? '' : `${told}\n`,
@@ -110,13 +113,16 @@ function situation({ system, scenario, seed, parameters }: Run): string {
   return `${system}${where}, seed ${seed}${set === '' ? '' : `, ${set}`}`;
 }
 
-function metricRows({ metrics, virtualMs, digest }: Run, alerts: Telling['alerts']): string[][] {
+function metricRows(
+  { metrics, virtualMs, digest }: Run,
+  alerts: OutputOptions['alerts'],
+): string[][] {
   const { messages, writes, crashes, restarts, operations, availability, spans } = metrics;
   const { failedWrites, lostForces } = metrics;
   const failed = failedWrites === 0 ? '' : `, ${failedWrites} failed`;
   const lost = lostForces === 0 ? '' : `, ${lostForces} only said to be done`;
   const rows = [
-    ['messages', messagesWords(messages)],
+    ['messages', describeMessages(messages)],
     ['log writes', `${writes.forced} forced, ${writes.unforced} unforced${failed}${lost}`],
   ];
   if (crashes > 0) rows.push(['crashes', `${crashes}, with ${counted(restarts, 'restart')}`]);
@@ -131,8 +137,8 @@ function metricRows({ metrics, virtualMs, digest }: Run, alerts: Telling['alerts
   const ended = returned + operations.errors;
   if (ended > 0 && (operations.errors > 0 || alerts !== undefined))
     rows.push(['error rate', percent(operations.errors / ended)]);
-  if (latency.count > 0) rows.push(['latency', durationsWords(latency)]);
-  if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', durationsWords(wait)]);
+  if (latency.count > 0) rows.push(['latency', describeDurations(latency)]);
+  if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', describeDurations(wait)]);
   // Only for operations that arrive independently of earlier answers; otherwise a slow system would receive
   // fewer.
   if (wait !== null && virtualMs > 0) {
@@ -156,7 +162,7 @@ function metricRows({ metrics, virtualMs, digest }: Run, alerts: Telling['alerts
   for (const [name, { open, ...durations }] of Object.entries(spans)) {
     if (durations.count === 0) continue;
     const unended = open === 0 ? '' : `, ${open} of ${durations.count} without an end`;
-    rows.push([`time ${name}`, `${durationsWords(durations)}${unended}`]);
+    rows.push([`time ${name}`, `${describeDurations(durations)}${unended}`]);
   }
   if (alerts !== undefined) rows.push(...alertRows(alerts));
   rows.push(['virtual time', milliseconds(virtualMs)], ['digest', digest]);
@@ -236,7 +242,7 @@ function ending(row: CrashRow | undefined, hasColour: boolean): string {
 }
 
 /** Each run that ended too early may have a reason of its own, with its times. */
-const mostUnknown = 3;
+const maxUnknownReasons = 3;
 
 /** What is violated, and why runs are blocked or their outcome is unknown, each once, with the number of runs. */
 function reasons(rows: readonly CrashRow[]): readonly string[] {
@@ -261,6 +267,6 @@ function reasons(rows: readonly CrashRow[]): readonly string[] {
         'unknown',
         rows.filter(({ verdict }) => verdict !== 'violated'),
       ),
-    ).slice(0, mostUnknown),
+    ).slice(0, maxUnknownReasons),
   ];
 }

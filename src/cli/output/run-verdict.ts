@@ -23,7 +23,7 @@ export function nothingEvaluated(where: string): string {
   return `unknown: no property was evaluated ${where}; add an invariant, or use \`check\` for properties of all runs`;
 }
 
-export function runVerdictWords({ verdict, properties, metrics }: Run): string {
+export function describeRunVerdict({ verdict, properties, metrics }: Run): string {
   const unanswered = (conjunction: string) => unansweredClause(metrics.operations, conjunction);
   if (verdict === 'holds')
     return `holds: no property was violated in this run${unanswered('but')}${unexercisedClause(properties)}`;

@@ -17,10 +17,7 @@ export function unheardWarning(unheard: readonly UnheardMessage[] = [], width: n
 type Listener = NonNullable<RunOptions['listener']>;
 
 /** A listener that collects the unhandled messages of a run. */
-export function listeningForUnheard(
-  system: AnySystem,
-  situation: Parameters<typeof situationOf>[1],
-) {
+export function watchUnhandled(system: AnySystem, situation: Parameters<typeof situationOf>[1]) {
   const sent = new Map<string, RoutedEnvelope>();
   const listener: Listener = {
     effect(effect) {
@@ -37,11 +34,11 @@ export function listeningForUnheard(
 
 /** The unhandled messages of one run. */
 export function unhandledIn(system: AnySystem, options: RunOptions): readonly UnheardMessage[] {
-  const { listener, unheard } = listeningForUnheard(system, options);
+  const { listener, unheard } = watchUnhandled(system, options);
   run(system, { ...options, listener });
   return unheard();
 }
 
 /** The JSON field, which is present only if there are any. */
-export const unheardField = (unheard: readonly UnheardMessage[]) =>
+export const unhandledField = (unheard: readonly UnheardMessage[]) =>
   unheard.length === 0 ? {} : { unheard };

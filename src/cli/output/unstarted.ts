@@ -3,7 +3,7 @@ import type { Run } from '../../index.ts';
 import { grouped } from './words.ts';
 
 /** A sentence if the run ended too early for them; undefined if a loop is meant to end with the run. */
-export function unstartedWords({ workload, metrics, virtualMs }: Run): string | undefined {
+export function describeUnstarted({ workload, metrics, virtualMs }: Run): string | undefined {
   if (workload !== undefined && metrics.operations.arrived === 0)
     return 'The run ended before the first operation of its loops; raise --horizon.';
   let limit = 0;

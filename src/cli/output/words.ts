@@ -11,7 +11,7 @@ import {
   type View,
 } from '../../index.ts';
 import { settledWords } from '../../reports/story/sentences.ts';
-import { joint, wrapped } from './layout.ts';
+import { nonBreakingSpace, wrapped } from './layout.ts';
 
 /** Lists the properties that no run evaluated. */
 export function leftToCheck(
@@ -26,7 +26,7 @@ export function leftToCheck(
   return `\n${wrapped(`Not judged here, only by check: ${names.join(', ')}.`, width)}`;
 }
 
-export function outcomeWords(
+export function describeOutcome(
   outcome: Outcome,
   reason: string | undefined,
   end: View,
@@ -50,7 +50,7 @@ export function checkVerdictWords(result: CheckResult, stoppedBy: string | undef
   const within =
     scope === undefined
       ? ''
-      : ` within ${describeScope(scope).replaceAll(' <= ', `${joint}<=${joint}`)}`;
+      : ` within ${describeScope(scope).replaceAll(' <= ', `${nonBreakingSpace}<=${nonBreakingSpace}`)}`;
   const fair = fairness === undefined ? '' : `; fairness: ${fairness}`;
   const under = `${timing === undefined ? '' : `, ${timing} timing`}${fair}`;
   switch (verdict) {
@@ -95,7 +95,7 @@ export function boundsWords(bounds: CheckResult['bounds']): string {
 }
 
 /** The meaning of each kind of property. */
-export function kindWords(kind: string): string {
+export function describeKind(kind: string): string {
   return kinds[kind] ?? kind;
 }
 
@@ -132,7 +132,7 @@ export function propertyNote({
   return '';
 }
 
-export function messagesWords({ sent, delivered, duplicated, dropped }: MessageCounts): string {
+export function describeMessages({ sent, delivered, duplicated, dropped }: MessageCounts): string {
   const parts = [`${sent} sent`, `${delivered} delivered`];
   if (duplicated > 0) parts.push(`${duplicated} duplicated`);
   if (dropped > 0) parts.push(`${dropped} lost`);
@@ -156,7 +156,7 @@ export function settings(values: Readonly<Record<string, unknown>>): string {
 }
 
 /** Durations in words: `mean 40 ms, p50 39 ms, p99 71 ms, max 80 ms`; a single duration is printed alone. */
-export function durationsWords({ count, meanMs, maxMs, percentilesMs }: Durations): string {
+export function describeDurations({ count, meanMs, maxMs, percentilesMs }: Durations): string {
   if (count === 1 || meanMs === maxMs) return milliseconds(maxMs ?? 0);
   const shares = Object.entries(percentilesMs ?? {}).map(
     ([name, value]) => `${name} ${milliseconds(value)}`,

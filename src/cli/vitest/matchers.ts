@@ -17,7 +17,7 @@ import {
 import { story } from '../../reports/story/story.ts';
 import { runFileOf } from '../../simulator/run-file.ts';
 import { counterexampleStory } from '../output/counterexample-story.ts';
-import { runVerdictWords, withReportedVerdict } from '../output/run-verdict.ts';
+import { describeRunVerdict, withReportedVerdict } from '../output/run-verdict.ts';
 import { checkVerdictWords } from '../output/words.ts';
 import { replayText } from './replay-file.ts';
 
@@ -75,7 +75,7 @@ export const matchers = {
     const system = systemIn(received, 'toHoldInRun');
     const done = withReportedVerdict(run(system, options));
     return resultOf(done.verdict, this, () => {
-      const heading = `${system.name}: ${runVerdictWords(done)}`;
+      const heading = `${system.name}: ${describeRunVerdict(done)}`;
       if (done.verdict !== 'violated') return `${heading}${done.reason ? `: ${done.reason}` : ''}`;
       const traced = run(system, { ...options, trace: true });
       return `${heading}\n\n${story(traced, limits)}\n${replayText(system, runFileOf(traced), this.testPath)}`;

@@ -41,7 +41,7 @@ export interface Draws {
   readonly swarm?: readonly [least: number, most: number];
 }
 
-/** What a system must declare before random schedules contain a fault: see promises.ts. */
+/** What a system must declare before random schedules contain a fault: see fault-model.ts. */
 export type Need =
   | 'nothing'
   | 'asynchronous timing'

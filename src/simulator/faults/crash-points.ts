@@ -50,7 +50,7 @@ export interface DryRun {
   /** Sends and writes of the step. */
   readonly points: number;
   /** Forced writes in progress before the step. */
-  readonly underWay: number;
+  readonly writesInProgress: number;
 }
 
 /** Whether the point lies in the step, and the counter after it. */
@@ -81,15 +81,15 @@ export function findCrashPoint(watch: CrashWatch, step: DryRun): Counted {
   if (handles(point, step) && --remaining === 0)
     return counted({ when: point.moment === 'before' ? 'beforeStep' : 'afterStep' });
   let done = 0;
-  let { underWay } = step;
+  let { writesInProgress } = step;
   for (const effect of step.effects) {
-    if (effect.type === 'durable' || effect.type === 'failed') underWay--;
-    else if (isForced(effect)) underWay++;
+    if (effect.type === 'durable' || effect.type === 'failed') writesInProgress--;
+    else if (isForced(effect)) writesInProgress++;
     if (pointName(effect) === undefined) continue;
     if (isNamed(point, effect) && --remaining === 0) {
       if (point.moment === 'before') return counted({ when: 'within', crashAfter: done });
       if (isForced(effect)) {
-        awaitsDurable = underWay;
+        awaitsDurable = writesInProgress;
         return counted();
       }
       return counted(
@@ -125,7 +125,7 @@ export interface Due {
  * crash; those with the same point happen together with it. `tried` computes the step up to a number of sends and
  * writes.
  */
-export function firstStrike(
+export function firstCrashIn(
   crashes: readonly WatchedCrash[],
   tried: (crashAfter: number | undefined) => Pick<DryRun, 'effects' | 'points'>,
   about: Omit<DryRun, 'effects' | 'points'>,

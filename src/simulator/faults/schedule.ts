@@ -24,8 +24,8 @@ import { catalogue, type Entry, type Field, faultKinds } from './catalogue.ts';
 import { targetsLeader, validateLeaderCrash } from './leader.ts';
 
 /** Returns the schedule if it is valid for the system. Throws a {@link UserMistake} otherwise. */
-export function legalSchedule(instance: Instance, schedule: Schedule): Schedule {
-  refuseBadFaults(schedule);
+export function validateSchedule(instance: Instance, schedule: Schedule): Schedule {
+  validateFaults(schedule);
   for (const [index, fault] of schedule.entries()) {
     if (targetsLeader(instance, fault)) {
       validateLeaderCrash(instance, fault, nameOf(fault, index));
@@ -42,7 +42,7 @@ export function legalSchedule(instance: Instance, schedule: Schedule): Schedule 
 }
 
 /** Throws a {@link UserMistake} unless this is a well-formed list of faults. `source` names it in messages. */
-export function refuseBadFaults(faults: unknown, source?: string): asserts faults is Schedule {
+export function validateFaults(faults: unknown, source?: string): asserts faults is Schedule {
   const prefix = source === undefined ? '' : `${source}: `;
   refuseMisfit(aList, faults, source ?? 'the faults');
   for (const [index, fault] of (faults as Schedule).entries()) {

@@ -13,11 +13,11 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem, GivenParameters } from '../../model/system/system.ts';
 import { runOptionFields } from '../options.ts';
 import { recoveryMs } from '../quiet-time.ts';
-import { createStreams, legalSeed, type Seed } from '../random.ts';
+import { createStreams, type Seed, validateSeed } from '../random.ts';
 import { situationOf } from '../run-settings.ts';
 import { catalogue, type Field, faultKinds } from './catalogue.ts';
+import { type FaultModel, faultModelOf } from './fault-model.ts';
 import { pick, shuffled } from './partitions.ts';
-import { type FaultModel, promisesOf } from './promises.ts';
 
 /** The options of `run` that a seed draws. */
 export interface Profile {
@@ -63,7 +63,7 @@ export function swarm(
 
 /** The profile of a seed for an instantiated system. */
 export function profileOf(instance: Instance, seed: Seed): Profile {
-  const chance = chances(legalSeed(seed));
+  const chance = chances(validateSeed(seed));
   const isTimely = instance.timing !== 'asynchronous';
   const hostileMs = Math.round(chance.between('hostile', 150, 900));
   // Short delays if the system relies on bounds for them.
@@ -121,11 +121,11 @@ const knobs = [...new Set([...first, ...faultKinds])].filter((knob) => !ending.i
 
 /** Draws the faults that the system tolerates. Each kind is enabled with its own probability. */
 function faultPhase(instance: Instance, chance: Chances, hostileMs: number): Schedule {
-  const promises = promisesOf(instance);
-  const { survives, recovering, losesDisks } = promises;
+  const promises = faultModelOf(instance);
+  const { tolerates, recovering, losesDisks } = promises;
   const isAllowed = (knob: Knob): boolean => {
     if (knob === 'crash point') return recovering.length > 0;
-    return knob === 'disk loss' ? losesDisks : survives(knob);
+    return knob === 'disk loss' ? losesDisks : tolerates(knob);
   };
   const make = (knob: Knob, { atMs, forMs }: Drawn): Fault => {
     const node = (): string => pick(recovering, chance.draw(knob));

@@ -17,7 +17,7 @@ export interface QueuedOperation {
   /** The user, if only the state of the client's machine shows that the operation has ended. */
   readonly watcher: User | undefined;
   /** Whether this is a retry. */
-  readonly isAgain: boolean;
+  readonly isRetry: boolean;
 }
 
 /** An operation with a name, for whose result a user waits. */

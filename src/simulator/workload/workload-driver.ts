@@ -93,7 +93,7 @@ export class WorkloadDriver {
       case 'listed': {
         const { operation } = cause.operations[cause.next++] as PlannedOperation;
         this.#recorder.arrived(cause.line.process, operation, this.#timeline.now);
-        cause.line.waiting.add({ operation, call: undefined, watcher: undefined, isAgain: false });
+        cause.line.waiting.add({ operation, call: undefined, watcher: undefined, isRetry: false });
         this.#plan(cause);
         return cause.line;
       }
@@ -106,14 +106,14 @@ export class WorkloadDriver {
         const { call } = cause;
         const { operation, line } = call;
         call.stage = 'waiting';
-        line.waiting.add({ operation, call, watcher: undefined, isAgain: true });
+        line.waiting.add({ operation, call, watcher: undefined, isRetry: true });
         return line;
       }
     }
   }
 
   /** Whether a response has made the event obsolete. */
-  isVoid({ cause }: PendingWorkload): boolean {
+  isObsolete({ cause }: PendingWorkload): boolean {
     if (cause.kind !== 'timeout' && cause.kind !== 'again') return false;
     const { stage, attempts } = cause.call;
     return stage === 'over' || (cause.kind === 'timeout' && attempts > cause.attempt);
@@ -278,7 +278,7 @@ export class WorkloadDriver {
         ? undefined
         : { name, operation, line, user, retries, owner, attempts: 1, stage: 'waiting' };
     if (call !== undefined) this.#calls.set(call.name, call);
-    line.waiting.add({ operation, call, watcher, isAgain: false });
+    line.waiting.add({ operation, call, watcher, isRetry: false });
   }
 
   /** Schedules a retry, if one is left. */

@@ -16,7 +16,7 @@ import { findCrashPoint, type WatchedCrash } from './faults/crash-points.ts';
  * fault or operation is scheduled, so crashed nodes stay down. `crashes` are the planned crash points, by node
  * index.
  */
-export function isAtRest(
+export function isQuiescent(
   instance: Instance,
   state: State,
   crashes: (index: number) => readonly WatchedCrash[],
@@ -70,7 +70,7 @@ function advancesCrashPoint(
   effects: readonly Executed[],
 ): boolean {
   const received = decision.type === 'deliver' ? decision.message.type : undefined;
-  const step = { received, isDecision: true, effects, points: effects.length, underWay: 0 };
+  const step = { received, isDecision: true, effects, points: effects.length, writesInProgress: 0 };
   const { strike, next } = findCrashPoint(watch, step);
   return strike !== undefined || next.remaining !== watch.remaining;
 }

@@ -31,7 +31,7 @@ export interface SearchView {
   readonly notes: readonly string[];
 }
 
-export class Finding {
+export class SearchTask {
   readonly #asked: ExplorerSession;
   readonly #search: Search;
   #status: SearchView['status'] = 'running';

@@ -9,7 +9,7 @@ import { catalogue, type Need } from './catalogue.ts';
 
 export interface FaultModel {
   /** Whether the system declares tolerance of this kind of fault. */
-  readonly survives: (kind: Fault['fault']) => boolean;
+  readonly tolerates: (kind: Fault['fault']) => boolean;
   /** The nodes that a fault of this kind may affect. */
   readonly nodesFor: (kind: Fault['fault']) => readonly NodeId[];
   /** The nodes whose processes all define crash recovery. */
@@ -18,7 +18,7 @@ export interface FaultModel {
   readonly losesDisks: boolean;
 }
 
-export function promisesOf({ network, nodes, timing, system }: Instance): FaultModel {
+export function faultModelOf({ network, nodes, timing, system }: Instance): FaultModel {
   const ids = nodes.map(({ id }) => id);
   const recovering = nodes
     .filter(({ processes }) => processes.every(({ process }) => process.recover !== undefined))
@@ -35,7 +35,7 @@ export function promisesOf({ network, nodes, timing, system }: Instance): FaultM
     'lost forces': lostForces > 0,
   };
   return {
-    survives: (kind) => {
+    tolerates: (kind) => {
       const { needs, fields } = catalogue[kind];
       return declares[needs] && (!('groups' in fields) || nodes.length > 1);
     },

@@ -41,10 +41,10 @@ const sizeOfStep = 100;
 /** The cache is cleared when it has interned this many objects. */
 const maxInterned = 300_000;
 
-const recent: RememberedSteps[] = [];
+const recent: StepCache[] = [];
 const maxRecent = 4;
 
-export class RememberedSteps {
+export class StepCache {
   #numbers = new DataNumbers();
   #places = new WeakMap<NodeState, CachedState>();
   #byText = new Map<string, CachedState>();
