@@ -228,6 +228,27 @@ describe('the config file', () => {
     });
   });
 
+  test('names compensations and idempotent tasks', async () => {
+    const task = { Type: 'Task', Resource: 'arn:aws:states:::lambda:invoke', TimeoutSeconds: 5 };
+    const States = {
+      constructor: { ...task, Retry: [{ ErrorEquals: ['States.Timeout'] }], Next: 'Second' },
+      Second: { ...task, Next: 'Third' },
+      Third: { ...task, End: true },
+    };
+    const rules = async (config: object) => {
+      const { data } = project({
+        'a.json': JSON.stringify({ StartAt: 'constructor', States }),
+        'counterpoint.config.json': JSON.stringify(config),
+      });
+      return (await data('a.json')).findings.map(({ rule }: { rule: string }) => rule);
+    };
+    expect(await rules({})).toEqual(['duplicate-effect']);
+    expect(await rules({ idempotent: ['constructor'] })).toEqual([]);
+    expect(await rules({ compensations: { constructor: ['Third'] } })).toContain(
+      'missing-compensation',
+    );
+  });
+
   test('has its entries named if nothing matches them', async () => {
     const { out } = await withConfig({
       idempotent: ['Aprove'],

@@ -104,7 +104,10 @@ describe('the order of tasks', () => {
   test('a retry needs a limit', () => {
     const tried = (limit: string) =>
       `do: [{ order: { try: [{ chargeCard: { ${post} } }, { ship: { ${post} } }], catch: { retry: { delay: PT1S${limit} } } } }]`;
-    expect(rules(tried(''))).toContain('unbounded-loop: order');
+    expect(rules(tried('')).toSorted()).toEqual([
+      'duplicate-effect: order',
+      'unbounded-loop: order',
+    ]);
     expect(rules(tried(', limit: { attempt: { count: 3 } }'))).not.toContain(
       'unbounded-loop: order',
     );
