@@ -1,4 +1,3 @@
-// biome-ignore-all format: laid out to be read
 import { defineProcess, defineSystem, type Effect, oneOf, send, write } from 'counterpoint';
 import { emit, setup } from 'xstate';
 

@@ -1,9 +1,8 @@
-// biome-ignore-all format: laid out to be read
-// biome-ignore-all assist/source/organizeImports: laid out to be read
-import { constant, defineNode, defineSystem, exponential, oneOf } from 'counterpoint';
+import { constant, defineNode, defineSystem, exponential, oneOf, type View } from 'counterpoint';
 import { defineMonitor, readRules, withExporter } from 'counterpoint/monitoring';
 import {
-  attempt, circuitBreaker, defineClient, defineServices, fail, retry, sequence, task, timeout, withOrchestrator, withOrchestrators,
+  attempt, circuitBreaker, defineClient, defineServices, type EffectRecord, fail, retry, sequence, task, timeout,
+  withOrchestrator, withOrchestrators,
 } from 'counterpoint/patterns';
 
 const idempotent = { time: exponential(20), concurrency: 8, effects: 'once' } as const;
@@ -21,11 +20,17 @@ const order = sequence(
 );
 
 // 2. Policies, the outermost first.
-const policies = { charge: [retry({ attempts: 2 }), circuitBreaker({ open: constant(1000) }), timeout({ after: constant(250) })] };
+const policies = {
+  charge: [retry({ attempts: 2 }), circuitBreaker({ open: constant(1000) }), timeout({ after: constant(250) })],
+};
 
 // 5. An alert, as a Prometheus rule.
 const rules = readRules(`groups: [{ name: shop, rules: [{ alert: OrdersFail, for: 1s,
   expr: 'sum(rate(requests_total{code!="ok"}[3s])) / sum(rate(requests_total[3s])) > 0.2' }] }]`, 'rules');
+
+/** The orders for which a service has had its effect. The key of a call is WORKFLOW:ORDER:STEP. */
+const ordersAt = (service: string, { records }: Pick<View, 'records'>) =>
+  records(`${service}/desk`).durable.map((record) => (record as EffectRecord).effect.split(':')[1]);
 
 export const system = defineSystem({
   name: 'saga',
@@ -38,20 +43,19 @@ export const system = defineSystem({
     const client = defineClient(shop, [{ type: 'REQUEST', service: 'order', call: 'first' }]);
     const web = defineNode({ processes: { client } });
     if (!monitored) return { web, ...shop.nodes };
-    return { web: withExporter('web', web), monitor: defineMonitor({ nodes: ['web'], rules, everyMs: 1000 }), ...shop.nodes };
+    const monitor = defineMonitor({ nodes: ['web'], rules, everyMs: 1000 });
+    return { web: withExporter('web', web), monitor, ...shop.nodes };
   },
   network: { order: 'fifo' },
   scope: { crashes: 1 },
   observe: { initial: false, on: (wasRecovered, { name }) => wasRecovered || name === 'recovering' },
-  properties: ({ invariant, reachable }) => {
-    const done = ({ records }: { records: (of: string) => { durable: readonly unknown[] } }, service: string) =>
-      records(`${service}/desk`).durable.map((record) => (record as { effect: string }).effect.split(':')[1]);
-    return [
-      invariant('a released order is not charged', (view) => done(view, 'release').every((id) => !done(view, 'charge').includes(id))),
-      invariant('a shipped order is charged', (view) => done(view, 'ship').every((id) => done(view, 'charge').includes(id))),
-      reachable('an order is shipped after a recovery', (view) => view.observed && done(view, 'ship').length > 0),
-    ];
-  },
+  properties: ({ invariant, reachable }) => [
+    invariant('a released order is not charged', (view) =>
+      ordersAt('release', view).every((id) => !ordersAt('charge', view).includes(id))),
+    invariant('a shipped order is charged', (view) =>
+      ordersAt('ship', view).every((id) => ordersAt('charge', view).includes(id))),
+    reachable('an order is shipped after a recovery', (view) => view.observed && ordersAt('ship', view).length > 0),
+  ],
   scenarios: {
     outage: {
       description: 'Ten orders a second. The leader crashes, and later payments are down for three seconds.',
@@ -61,7 +65,10 @@ export const system = defineSystem({
         mix: [{ operation: { type: 'REQUEST', service: 'order' } }], fields: { call: { kind: 'serial' } },
         retries: { attempts: 5, timeoutMs: 1000 },
       }],
-      faults: [{ fault: 'crash', node: 'leader', atMs: 1000, forMs: 800 }, { fault: 'crash', node: 'charge', atMs: 3000, forMs: 3000 }],
+      faults: [
+        { fault: 'crash', node: 'leader', atMs: 1000, forMs: 800 },
+        { fault: 'crash', node: 'charge', atMs: 3000, forMs: 3000 },
+      ],
       horizonMs: 15_000,
     },
   },

@@ -36,9 +36,10 @@ export function endingOf(instance: Instance, end: View, isSuspended = false): En
   if (isSuspended) return { outcome: 'blocked', reason: suspendedReason };
   if (work !== undefined && work.waitsFor === undefined)
     return { outcome: 'stuck', reason: work.what };
-  if (work !== undefined && system.blocked === undefined)
-    return { outcome: 'blocked', reason: `${work.what}: ${work.waitsFor}` };
   const missing = system.blocked === undefined ? needsAllNodes(end) : undefined;
+  const isUndisputed = system.blocked === undefined && missing === undefined && !work?.isPresumed;
+  if (work !== undefined && (settled === undefined || isUndisputed))
+    return { outcome: 'blocked', reason: `${work.what}: ${work.waitsFor}` };
   return missing === undefined
     ? { outcome: 'stuck', reason }
     : { outcome: 'unknown', reason: `${missing}, ${missingBlockedHint}` };

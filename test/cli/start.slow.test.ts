@@ -50,6 +50,13 @@ describe('init', () => {
     expect(readFileSync(folder.file('order.test.ts'), 'utf8')).toContain(`from './order.ts'`);
   });
 
+  test.each(['saga', 'outbox'])('%s writes the program of the tutorial', async (name) => {
+    expect((await counterpoint(['init', name], place)).code).toBe(0);
+    const example = new URL(`../../docs/examples/${name}.ts`, import.meta.url);
+    expect(readFileSync(folder.file(`${name}.ts`), 'utf8')).toBe(readFileSync(example, 'utf8'));
+    expect(readFileSync(folder.file(`${name}.test.ts`), 'utf8')).toContain(`from './${name}.ts'`);
+  });
+
   test.each([
     ['shop', 'shop.ts is there already'],
     ['taken', 'taken.test.ts is there already'],

@@ -12,7 +12,7 @@ const examples = new URL('../../../docs/examples/', import.meta.url);
 /** The program for a name, and the name of its system. Other names get the default. */
 const programs: Readonly<Record<string, Program>> = {
   order: { file: 'order-saga', system: 'order-saga' },
-  saga: { file: 'saga', system: 'saga' },
+  saga: { file: 'saga', system: 'saga', hasLongRuns: true },
   outbox: { file: 'outbox', system: 'outbox' },
 };
 const defaultProgram: Program = { file: 'first-with-log', system: 'payment' };
@@ -20,6 +20,8 @@ const defaultProgram: Program = { file: 'first-with-log', system: 'payment' };
 interface Program {
   readonly file: string;
   readonly system: string;
+  /** Its scenario has too many steps to be read as a story. */
+  readonly hasLongRuns?: true;
 }
 
 export async function initCommand(name: string, io: Io): Promise<ExitCode> {
@@ -44,7 +46,7 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
     [
       wrapped(`Written: ${files.join(' and ')}. What to do with them:`, io.width),
       `  ${io.calledAs} check ${name}.ts\n`,
-      `  ${io.calledAs} run ${name}.ts --seed 1 --story\n`,
+      `  ${io.calledAs} run ${name}.ts --seed 1${program?.hasLongRuns ? '' : ' --story'}\n`,
       `  ${io.calledAs} explore ${name}.ts\n`,
       wrapped(`The test is for Vitest: npm install vitest, then npx vitest run`, io.width),
     ].join(''),

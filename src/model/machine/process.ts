@@ -118,6 +118,8 @@ export interface Unfinished {
   readonly what: string;
   /** Why it may wait: "payments is down". Without a reason it is stuck. */
   readonly waitsFor?: string;
+  /** Nobody can tell whether the wait will end, so it does not excuse a system that says it has not settled. */
+  readonly isPresumed?: boolean;
 }
 
 /** A declared process. Made by {@link defineProcess}. */

@@ -9,7 +9,10 @@ import type { LiveProcess, ProcessView, View } from '../../model/system/view.ts'
 import type { Held } from '../services/held.ts';
 import { emptyTable, entriesOf, hasRow, type Table } from '../services/table.ts';
 import { type LogRecord, readLog } from './compaction.ts';
+import type { PendingWrite } from './event-log.ts';
 import { type FlowAt, flowKey, flowOf, type Step } from './log.ts';
+
+const noResponse = 'has not responded';
 
 export const liveProcesses = ({ all }: Pick<View, 'all'>): readonly LiveProcess[] =>
   (all as readonly ProcessView[]).filter((one): one is LiveProcess => one.up);
@@ -40,6 +43,10 @@ export function unfinishedAtCentral(view: View, engine: string): Unfinished | un
 /** The open workflows of the orchestrator on this node, which is up and leads. */
 export function unfinished(view: View, node: string, flows: Table<FlowAt>): Unfinished {
   const reasons = new Map<string, string>();
+  // A local disk always completes a write; a replicated log may not.
+  const engine = liveProcesses(view).find((one) => one.node === node && isCentralEngine(one));
+  for (const { flow } of (engine?.context.writing ?? []) as readonly PendingWrite[])
+    if (flow !== undefined) reasons.set(flow, 'the log is being written');
   for (const step of liveProcesses(view)) {
     const [own, family] = step.address.split('/');
     if (own !== node || (family !== 'step' && family !== 'policy-step')) continue;
@@ -50,7 +57,9 @@ export function unfinished(view: View, node: string, flows: Table<FlowAt>): Unfi
   const all = entriesOf(flows).map(([flow]) => flow);
   const stuck = all.filter((flow) => !reasons.has(flow));
   if (stuck.length > 0) return { what: inWords(stuck) };
-  return { what: inWords(all), waitsFor: listed([...new Set(reasons.values())].sort()) };
+  const distinct = [...new Set(reasons.values())].sort();
+  const isPresumed = distinct.some((reason) => reason.endsWith(noResponse));
+  return { what: inWords(all), waitsFor: listed(distinct), isPresumed };
 }
 
 export function inWords(flows: readonly string[]): string {
@@ -74,17 +83,18 @@ function reasonToWait(view: View, step: LiveProcess, flows: Table<FlowAt>): stri
 
 function reasonAtService(view: View, step: LiveProcess, service: string, key: string) {
   const processes = (view.all as readonly ProcessView[]).filter(({ node }) => node === service);
-  if (processes.length === 0) return `${service} has not responded`;
+  if (processes.length === 0) return `${service} ${noResponse}`;
   if (!view.isUp(service)) return `${service} is down`;
   if (!view.isConnected(step.node, service) || !view.isConnected(service, step.node))
     return `${service} is cut off`;
-  if (view.inFlight.some(({ to }) => to === step.address)) return 'a response is in flight';
   const desk = processes.find(({ address }) => address === `${service}/desk`) as
     | LiveProcess
     | undefined;
   const { waiting, working } = (desk?.context ?? {}) as Partial<Record<string, readonly Held[]>>;
   // Nobody can tell what a user's own machine is doing.
-  if (!Array.isArray(waiting) || !Array.isArray(working)) return `${service} has not responded`;
+  if (!Array.isArray(waiting) || !Array.isArray(working)) return `${service} ${noResponse}`;
   const hasCall = [...waiting, ...working].some((call) => call.key === key);
-  return hasCall ? `${service} is working on a call` : undefined;
+  if (hasCall) return `${service} is working on a call`;
+  const isInFlight = view.inFlight.some(({ from, to }) => [from, to].includes(step.address));
+  return isInFlight ? 'a message is in flight' : undefined;
 }

@@ -27,7 +27,7 @@ export const attemptKey = (key: string, { attempt }: Attempt): string =>
 
 /** Whether the sender takes a failure as final: it says so, or it is a step of an orchestrator. */
 export const takesFailureAsFinal = ({ from, final }: Pick<Received<Call>, 'from' | 'final'>) =>
-  final === true || from.split('/')[1] === 'step';
+  final === true || /^[^/]+\/step\//.test(from);
 
 const machine = setup({
   types: {

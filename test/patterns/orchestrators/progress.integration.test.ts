@@ -77,6 +77,20 @@ test('a run that ends within the drain period is unknown, not stuck', () => {
   expect([done.verdict, done.outcome]).toEqual(['unknown', 'unknown']);
 });
 
+test('a silent machine of the user is a reason to wait, unless the system says that it has not settled', () => {
+  const desk = defineProcess({ machine: createMachine({ id: 'deaf', on: { call: {} } }) });
+  const nodes = { mail: defineNode({ processes: { desk } }) };
+  const system = shop(
+    'central',
+    { ...defineServices({ mail: {} }), nodes },
+    { order: task('mail') },
+  );
+  const outcomes = [system, { ...system, settled: () => false }].map(
+    (one) => served(one).done.outcome,
+  );
+  expect(outcomes).toEqual(['blocked', 'stuck']);
+});
+
 test('built-in systems are stuck if their engine does not resume', () => {
   const outcome = (system: unknown, scenario: string) =>
     run(neverResumes(system), { seed: 1, scenario }).outcome;
