@@ -1,6 +1,7 @@
 // The Open Workflow format (Serverless Workflow DSL 1.0): the same questions, and what only this format can have wrong.
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { reportsOf } from '../../src/studies/workflows/workflow-reports.ts';
 import { readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
 import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
@@ -86,6 +87,11 @@ describe('the order of tasks', () => {
     const text =
       'do: [{ stop: { if: .empty, set: {}, then: end } }, { paid: { listen: { to: {} } } }]';
     expect(rules(text)).toEqual(['unbounded-wait: paid']);
+  });
+
+  test('a fix names the fields of this format', async () => {
+    const [report] = await reportsOf(`${head}do: [{ paid: { listen: { to: {} } } }]`, 'a.yaml');
+    expect(report?.findings).toMatchObject([{ fix: expect.stringContaining('"timeout"') }]);
   });
 
   test('a case of a nested switch runs on into the next', () => {

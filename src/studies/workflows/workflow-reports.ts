@@ -15,6 +15,7 @@ import {
   type WorkflowQuestion,
   workflowFindings,
 } from '../../workflows/index.ts';
+import { inOpenTerms } from '../../workflows/open/findings.ts';
 import { stateLocator } from '../../workflows/sources/locations.ts';
 
 /** A workflow that has been read. */
@@ -24,7 +25,7 @@ export interface Workflow {
   /** Undefined for BPMN and compositions. */
   readonly definition?: MachineDefinition;
   readonly analyse: (options: WorkflowQuestion) => WorkflowAnswer;
-  /** The finding with its line in the file. */
+  /** The finding with its line in the file, and its fix in the terms of the file's format. */
   readonly locate: (finding: Finding) => Finding;
   /** As SVG, with the path of the finding marked. */
   readonly draw: (finding: Finding | undefined) => Promise<string>;
@@ -73,7 +74,9 @@ export async function workflowsIn(text: string, file: string): Promise<readonly 
       analyse: (options) => workflowFindings(machine, options),
       locate(finding) {
         locator ??= stateLocator(text, path);
-        return { ...finding, location: locator(finding.states[0], name) };
+        const worded =
+          machine.Findings === undefined ? finding : inOpenTerms(finding, machine.Findings);
+        return { ...worded, location: locator(finding.states[0], name) };
       },
       draw: (finding) => drawn(workflowChart(machine, title, finding?.path ?? [])),
     };

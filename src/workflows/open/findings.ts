@@ -2,6 +2,7 @@
 import { suggestion } from '../../model/data/errors.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import { type Finding, findingOf } from '../rules/finding.ts';
+import { workflowRules } from '../rules/rules.ts';
 import type { Tasks } from './tasks.ts';
 
 /** The findings of one list of tasks. `ids` has for each task its name in the whole workflow. */
@@ -91,4 +92,21 @@ function fallThroughs(
     }
     return [];
   });
+}
+
+const fixes: Readonly<Partial<Record<Finding['rule'], string>>> = {
+  'unbounded-wait': 'give the task a "timeout", and catch the timeout error with a "try"',
+  'missing-compensation': 'put the task into a "try" whose "catch" runs the compensation',
+  'failing-compensation':
+    'put the compensation into a "try" that retries it, and alert someone if it still fails',
+  'missing-catch': 'put the task into a "try" with the same handler',
+  'duplicate-effect':
+    'give each call a "try" of its own, or make the task idempotent and list it under "idempotent" in the config file',
+  'swallowed-error': 'end the "catch" with a "raise", or put the error into the output',
+};
+
+/** A finding about the translated definition, with a fix that names no field of Amazon States Language. */
+export function inOpenTerms(finding: Finding, own: readonly Finding[]): Finding {
+  if (own.some(({ what }) => what === finding.what)) return finding;
+  return { ...finding, fix: fixes[finding.rule] ?? workflowRules[finding.rule].fix };
 }
