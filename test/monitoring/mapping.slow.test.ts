@@ -46,7 +46,7 @@ test.each([
   errors('haproxy_backend_http_responses_total', 'code="5xx"'),
   errors('api_requests_total', 'kind="failure"'),
   share('grpc_server_handled_total{grpc_code=~"Unknown|Internal"}', 'grpc_server_started_total'),
-  share('shop_errors_total', 'shop_requests_total'),
+  share('shop_errors_total', 'shop_http_requests_total'),
   `1 - ${share('http_requests_total{code=~"2.."}', 'http_requests_total')}`,
   `1 - ${share('http_request_duration_seconds_bucket{le="0.035"}', 'http_request_duration_seconds_count')}`,
   `1 - ${share('istio_request_duration_milliseconds_bucket{le="35"}', 'istio_request_duration_milliseconds_count')}`,
@@ -62,6 +62,44 @@ test('a matcher on a recorded series reaches the metric that it is recorded from
   const { alerts, mapping } = analyse(rules);
   expect(alerts).toMatchObject([{ delaysMs: [135_001] }]);
   expect(mapping.map(({ labelSets }) => labelSets)).toEqual([[{ job: 'api' }]]);
+});
+
+test('rules in the shape that Pyrra generates have their four weeks of history', () => {
+  const slow = (window: string): string =>
+    `(sum(rate(api_request_seconds_count{job="api"}[${window}])) - sum(rate(api_request_seconds_bucket{job="api", le="0.035"}[${window}]))) / sum(rate(api_request_seconds_count{job="api"}[${window}]))`;
+  const rules = `groups:
+- name: alerts
+  rules:
+  - { alert: Absent, expr: 'absent(api:burnrate5m{slo="a"}) == 1' }
+  - { alert: Burn, expr: 'api:burnrate5m{slo="a"} > (14 * (1-0.995)) and api:burnrate1h{slo="a"} > (14 * (1-0.995))' }
+  - { alert: Month, expr: 'api:increase4w{job="api"} > 1e9' }
+- name: increase
+  interval: 2m30s
+  rules: [{ record: 'api:increase4w', expr: 'sum(increase(api_request_seconds_count{job="api"}[4w]))', labels: { job: api } }]
+- name: burn
+  interval: 30s
+  rules:
+  - { record: 'api:burnrate5m', expr: '${slow('5m')}', labels: { slo: a } }
+  - { record: 'api:burnrate1h', expr: '${slow('1h')}', labels: { slo: a } }`;
+  const [absent, burn, month] = analyse(rules).alerts;
+  expect(absent).toMatchObject({ status: 'did-not-fire', falseAlarms: 0 });
+  // 7% of an hour are 252 s. The next recording is at 270 s, and the alert's group comes first in the file.
+  expect(burn?.delaysMs).toEqual([285_001]);
+  // A request every 2 s for 28 days.
+  expect(month?.reasons).toMatchObject([{ peak: expect.closeTo(1_209_600, -4) }]);
+});
+
+test('a metric does not get the labels of an unrelated one', () => {
+  const rules = [
+    'http_requests_total{handler="a"}',
+    'http_requests_total{handler="b"}',
+    'grpc_server_handled_total',
+  ];
+  const { mapping } = analyse(rules.map((one) => alertOn(`${one} < 0`)).join());
+  expect(mapping.map(({ labelSets }) => labelSets)).toEqual([
+    [{ handler: 'a' }, { handler: 'b' }],
+    [{}],
+  ]);
 });
 
 test('summaries and maxima report response times in the unit of their name', () => {

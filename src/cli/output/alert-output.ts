@@ -7,12 +7,11 @@ import {
   explanations,
   falseAlarmWords,
   mappingSection,
-  notificationRows,
-  notificationTable,
   type Section,
   setupWords,
 } from '../../studies/alerts/alert-words.ts';
 import type { ExpectationResult } from '../../studies/alerts/expectations.ts';
+import { notificationRows, notificationTable } from '../../studies/alerts/page-counts.ts';
 import type { AlertConfirmation } from '../commands/confirm-alerts.ts';
 import type { Io } from '../io.ts';
 import { actingJson, actingText } from './acting-output.ts';

@@ -129,8 +129,8 @@ export class HealthyHistory {
       const grown = (values.at(-1) as number) - (periodBefore.get(key) ?? Number.NaN);
       const perPeriod = isCounter && grown > 0 ? (grown * count * everyMs) / this.#periodMs : 0;
       this.#repeat(labels, values, { lastMs, everyMs, depthMs, perPeriod });
-      // The first evaluation of the run replaces this stale marker if it still has the series.
-      this.#past.add(labels, firstLiveMs, null);
+      // A series that comes and goes may be gone at the first evaluation of the run, which otherwise replaces this.
+      if (values.includes(null)) this.#past.add(labels, firstLiveMs, null);
     }
   }
 

@@ -150,5 +150,7 @@ export function roleOf(name: string, labels: readonly string[]): Role | undefine
   if (hasWord('success(es|ful)?|succeeded|2xx')(name)) return 'successes';
   const counter =
     /(^|_)(requests?|responses?|reqs?|calls)(_(handled|processed|completed|received|served|status|codes?))*(_count|_counter)?(_total)?(_by_\w+)?$/;
-  return counter.test(name) ? 'requests' : undefined;
+  return counter.test(name) || /(http|rpc)_(received|handled)_total$/.test(name)
+    ? 'requests'
+    : undefined;
 }

@@ -1,22 +1,23 @@
 /** Decides under which metric names, labels and buckets the simulated traffic is exported, from what the rules select. */
 import { suggestion, UserMistake } from '../../model/data/errors.ts';
+import { withDependencies } from '../history/lookback.ts';
+import { metricOf, selectorsOf } from '../promql/describe.ts';
 import { only } from '../promql/value.ts';
 import type { Rule } from '../rules/rule-file.ts';
 import { targetLabels } from '../scrape/counted-marks.ts';
-import { type Labels, labelsKey, type Matcher, metricName, type SeriesStore } from '../series.ts';
+import { type Labels, labelsKey, type Matcher, metricName } from '../series.ts';
 import {
   clientBuckets,
   conventionOf,
   familyOf,
   type Role,
-  roleOf,
   unitsPerSecondOf,
 } from './conventions.ts';
 import { type LabelSet, LabelSets } from './label-sets.ts';
 import { valueMatching } from './label-values.ts';
-import type { MappingOverrides, MetricOverride } from './overrides.ts';
-import { type Selection, selectionsOf } from './selections.ts';
+import type { MappingOverrides } from './overrides.ts';
 import { type StatusLabel, statusLabelOf } from './status-labels.ts';
+import { groupBy, labelsIn, type MappingInput, type Wanted, wantedOf } from './wanted.ts';
 
 export interface MappedMetric {
   readonly name: string;
@@ -35,26 +36,7 @@ export interface MappedMetric {
   readonly bounds: readonly string[];
 }
 
-export interface MappingInput {
-  readonly rules: readonly Rule[];
-  /** The scrapes of a run under the simulator's own names. */
-  readonly own: SeriesStore;
-  readonly nodes: readonly string[];
-  /** Whether the nodes are the user's own, so that rules can be expected to name them. */
-  readonly isOwnSystem: boolean;
-  readonly version: 2 | 3;
-  readonly overrides: MappingOverrides;
-}
-
-interface Wanted extends Selection {
-  readonly role: Role;
-  readonly override: MetricOverride | undefined;
-}
-
 const isBound = ({ label }: Matcher): boolean => label === 'le' || label === 'quantile';
-const isOwnName = (metric: string): boolean =>
-  /^(requests_total|requests_in_flight|request_duration_seconds_(bucket|count|sum))$/.test(metric);
-
 export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   const { own, nodes, overrides } = input;
   const serving = nodes.filter((node) =>
@@ -84,6 +66,7 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   const sets = new LabelSets(targetLabels(serving[0] ?? ''));
   for (const one of requests) sets.add(identityOf(one));
   const requestSets = [...sets.sets];
+  const together = familiesReadTogether(input.rules);
   const up = upMetrics(wanted, sets, nodesOf);
   const metrics = [...groupBy(requests, (one) => `${one.metric} ${nodesOf(one)}`).values()].map(
     (all) => {
@@ -97,13 +80,18 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
       const selected = requestSets.filter((set) =>
         family.some((one) => sets.satisfies(set, identityOf(one))),
       );
+      // Labels of unrelated metrics would only multiply the series.
+      const related = together.filter((names) => names.has(familyOf(name)));
+      const kept = wanted
+        .filter((one) => related.some((names) => names.has(familyOf(one.metric))))
+        .flatMap(labelsIn);
       return {
         name,
         role,
         convention: override === undefined ? convention.name : '--map',
         nodes: nodesOf(first),
         isProxy: convention.isProxy === true,
-        labelSets: selected.map(({ labels }) => labels),
+        labelSets: distinct(selected.map(({ labels }) => only(labels, kept))),
         statuses: statusesFor(first),
         unusedStatuses: distinct(family.flatMap((one) => unusedStatus(one, statusesFor(first)))),
         unitsPerSecond,
@@ -114,55 +102,13 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   return [...metrics, ...up];
 }
 
-/**
- * The selections to export. Rules that use only the simulator's own request metrics, or only those of the user's
- * system, are taken literally: there a matcher that selects nothing is an error to report, not a name to adopt.
- */
-function wantedOf({ rules, own, isOwnSystem, overrides }: MappingInput): readonly Wanted[] {
-  const selections = selectionsOf(rules);
-  const { metrics = [], statuses = [] } = overrides;
-  const unused = metrics.find(({ appliesTo }) => !selections.some(appliesTo));
-  if (unused !== undefined) {
-    const names = selections.map(({ metric }) => metric);
-    const hint = suggestion(unused.text.replace(/[{=].*/, ''), names);
-    throw new UserMistake(`--map ${unused.text}: no rule selects this${hint}`);
-  }
-  for (const { label } of statuses)
-    if (!selections.some((one) => labelsIn(one).includes(label)))
-      throw new UserMistake(
-        `--status ${label}: no rule uses this label${suggestion(label, selections.flatMap(labelsIn))}`,
-      );
-  const byMetric = groupBy(selections, ({ metric }) => metric);
-  const ownNames = own.names();
-  const isOwn = (metric: string): boolean => isOwnName(metric) || ownNames.includes(metric);
-  const roles = new Map(
-    [...byMetric].map(([name, all]) => [name, roleOf(name, all.flatMap(labelsIn))]),
-  );
-  // `shop_errors_total` counts failed requests if the rules also use `shop_requests_total`.
-  for (const [name, role] of roles) {
-    const prefix = /^(.*?)(errors?|failures?)(_count)?(_total)?$/.exec(name)?.[1];
-    const isSibling = (other: string) =>
-      roles.get(other) === 'requests' && other.startsWith(`${prefix}request`);
-    if (role === undefined && prefix !== undefined && [...roles.keys()].some(isSibling))
-      roles.set(name, 'errors');
-  }
-  const isForeign = [...roles].some(([name, role]) => role !== undefined && !isOwn(name));
-  const adapts = isForeign || (!isOwnSystem && ![...roles.keys()].some(isOwnName));
-  const finds = ({ metric, matchers }: Selection): boolean =>
-    own.select(matchers).some(({ labels }) => labels[metricName] === metric);
-  return selections.flatMap((selection) => {
-    const { metric } = selection;
-    const override = metrics.findLast(({ appliesTo }) => appliesTo(selection));
-    const role = (): Role | undefined => {
-      if (override !== undefined) return override.roleOf(metric);
-      if (!adapts) return undefined;
-      if (metric === 'up') return finds(selection) ? undefined : 'up';
-      const family = selections.filter((one) => familyOf(one.metric) === familyOf(metric));
-      const isExported = isOwn(metric) && (!isOwnName(metric) || family.every(finds));
-      return isExported ? undefined : roles.get(metric);
-    };
-    const found = role();
-    return found === undefined ? [] : [{ ...selection, role: found, override }];
+/** For each rule, the metric families that it reads, directly or through recording rules. */
+function familiesReadTogether(rules: readonly Rule[]): readonly ReadonlySet<string>[] {
+  return rules.map((rule) => {
+    const selectors = withDependencies(rule, rules).flatMap(({ expression }) =>
+      selectorsOf(expression),
+    );
+    return new Set(selectors.map((selector) => familyOf(metricOf(selector) ?? '')));
   });
 }
 
@@ -274,24 +220,6 @@ function boundsOf(
   return role === 'bucket' ? [...sorted, '+Inf'] : sorted;
 }
 
-const labelsIn = ({ matchers, groupedBy }: Selection): readonly string[] => [
-  ...matchers.map(({ label }) => label),
-  ...groupedBy,
-];
-
 const distinct = (all: readonly Labels[]): readonly Labels[] => [
   ...new Map(all.map((labels) => [labelsKey(labels), labels])).values(),
 ];
-
-function groupBy<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}

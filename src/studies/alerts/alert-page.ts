@@ -21,7 +21,6 @@ import {
   explanations,
   falseAlarmWords,
   mappingSection,
-  notificationTable,
   type Section,
   setupWords,
   type Table,
@@ -29,6 +28,7 @@ import {
   titlesOf,
 } from './alert-words.ts';
 import type { ExpectationResult } from './expectations.ts';
+import { notificationTable } from './page-counts.ts';
 import { type TimeLine, timeLine } from './time-line.ts';
 
 export interface PageParts {

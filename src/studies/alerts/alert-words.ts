@@ -1,10 +1,10 @@
 /** The figures of alerts as tables and sentences, the same for the terminal and the page. */
 import { listed } from '../../model/data/listed.ts';
-import type { Reason } from '../../monitoring/explain/reasons.ts';
 import type { MappedMetric } from '../../monitoring/mapping/map-metrics.ts';
 import { describeDuration } from '../../monitoring/promql/duration.ts';
 import { describeLabels, metricName } from '../../monitoring/series.ts';
 import type { AlertFigure, AlertFigures } from './alert-figures.ts';
+import { hintsFor } from './hints.ts';
 
 export interface Table {
   readonly head: readonly string[];
@@ -20,7 +20,7 @@ export function time(ms: number): string {
 }
 
 /** `2m45s`, or `2m30s to 3m15s`; empty without values. */
-function range(values: readonly number[], show: (value: number) => string = time): string {
+export function range(values: readonly number[], show: (value: number) => string = time): string {
   if (values.length === 0) return '';
   const [least, most] = [show(Math.min(...values)), show(Math.max(...values))];
   return least === most ? least : `${least} to ${most}`;
@@ -88,7 +88,7 @@ export function explanations(figures: AlertFigures): readonly Section[] {
   const why = ({ reasons }: AlertFigure): string =>
     [
       ...reasons.map(({ text }) => text),
-      ...new Set(reasons.flatMap((one) => hintFor(one, figures))),
+      ...new Set(reasons.flatMap((one) => hintsFor(one, figures))),
     ].join('; ');
   const withStatus = (status: AlertFigure['status']) => (one: AlertFigure) =>
     one.status === status && why(one);
@@ -107,7 +107,10 @@ export function explanations(figures: AlertFigures): readonly Section[] {
     section('Did not fire', withStatus('did-not-fire')),
     section('Fired without the incident', withStatus('fires-when-healthy')),
     { title: errors.title, items: [...errors.items, ...others] },
-    section('Not simulated, so nothing is known', withStatus('not-simulated')),
+    section(
+      'Not simulated, so nothing is known (--map exports a request metric with another name)',
+      withStatus('not-simulated'),
+    ),
   ].filter(({ items }) => items.length > 0);
 }
 
@@ -126,94 +129,6 @@ function notesOn(
     why !== '' && `${delaysMs.length < runs ? 'in a run in which it did not,' : 'but'} ${why}`,
   ];
   return notes.filter((note) => note !== false);
-}
-
-/** The option of a built-in incident that would reach the rule. */
-function hintFor(
-  reason: Reason,
-  { analysis, mapping, startMs, endMs }: AlertFigures,
-): readonly string[] {
-  const { isOwnSystem, setup } = analysis.incident;
-  if (isOwnSystem) return [];
-  if (reason.kind === 'pending' && reason.pendingMs >= (endMs - startMs) / 3) {
-    const minutes = Math.ceil((endMs - startMs + reason.forMs - reason.pendingMs) / 60_000) + 2;
-    return [`try --minutes ${minutes}`];
-  }
-  if (reason.kind === 'not-absent' && setup !== undefined) return ['try --incident service-down'];
-  if (reason.kind !== 'threshold' || setup === undefined) return [];
-  const roles = reason.metrics.map((metric) => mapping.find(({ name }) => name === metric)?.role);
-  const isFalling = !reason.operator.startsWith('>');
-  if (roles.includes('up'))
-    return ['the service itself stays up in this incident: try --incident service-down'];
-  const isLatency = reason.metrics.some(
-    (metric, index) => /_(bucket|sum|max)$/.test(metric) || roles[index] === 'quantile',
-  );
-  const { timeoutMs, policy } = { ...setup.scenario.parameters, ...setup.parameters };
-  if (isLatency)
-    return String(policy).includes('timeout') && Number(timeoutMs) < 5000
-      ? [`calls time out after ${time(Number(timeoutMs))}: try --set timeoutMs=10000`]
-      : [];
-  const isCount = /rate|increase/.test(reason.expression) && !reason.expression.includes(' / ');
-  return isCount && !isFalling && reason.peak > 0 && !reason.expression.includes(':')
-    ? ['try a higher --load']
-    : [];
-}
-
-/** For each receiver: when the first page for the incident comes, and how many notifications with firing alerts. */
-export function notificationRows({ results }: AlertFigures) {
-  const all = results.flatMap((run) => [...run.notifications, ...run.healthyNotifications]);
-  return [...new Set(all.map(({ receiver }) => receiver))].map((receiver) => {
-    const runs = results.map(({ startMs, caused, notifications, healthyNotifications }) => {
-      const own = notifications.filter((one) => one.receiver === receiver && one.atMs >= startMs);
-      const first = own.find(({ firing }) => caused.some((one) => firing.includes(one)));
-      return {
-        delayMs: first === undefined ? [] : [first.atMs - startMs],
-        pages: own.filter(({ firing }) => firing.length > 0).length,
-        resolved: own.filter(({ firing }) => firing.length === 0).length,
-        whenHealthy: healthyNotifications.filter(
-          (one) => one.receiver === receiver && one.firing.length > 0,
-        ).length,
-      };
-    });
-    return {
-      receiver,
-      delaysMs: runs.flatMap(({ delayMs }) => delayMs),
-      pages: runs.map(({ pages }) => pages),
-      resolved: runs.map(({ resolved }) => resolved),
-      pagesWhenHealthy: runs.reduce((sum, { whenHealthy }) => sum + whenHealthy, 0),
-      timeIntervals: [
-        ...new Set(all.flatMap((one) => (one.receiver === receiver ? one.timeIntervals : []))),
-      ],
-    };
-  });
-}
-
-/** Without rows if several values of `for` are compared. */
-export function notificationTable(figures: AlertFigures): Table & { readonly note: string } {
-  const { analysis, results } = figures;
-  const head = ['receiver', 'paged in', 'first page after', 'pages in a run', 'pages when healthy'];
-  if ((analysis.forMs?.length ?? 0) > 1) return { head, rows: [], note: '' };
-  const rows = notificationRows(figures);
-  const intervals = [...new Set(rows.flatMap(({ timeIntervals }) => timeIntervals))];
-  const notes = [
-    rows.length === 0 && 'Nobody is notified.',
-    rows.length > 0 &&
-      analysis.alertmanager === undefined &&
-      'Pages: grouped by alert name, with group_wait 30s, group_interval 5m and repeat_interval 4h; --alertmanager FILE applies your routes.',
-    intervals.length > 0 &&
-      `The time intervals ${listed(intervals)} are not applied: their routes count as active.`,
-  ];
-  return {
-    head,
-    rows: rows.map(({ receiver, delaysMs, pages, pagesWhenHealthy }) => [
-      receiver,
-      `${delaysMs.length} of ${results.length}`,
-      range(delaysMs),
-      range(pages, String),
-      pagesWhenHealthy === 0 ? 'none' : String(pagesWhenHealthy),
-    ]),
-    note: notes.filter((note) => note !== false).join(' '),
-  };
 }
 
 const roleWords: Readonly<Record<MappedMetric['role'], string>> = {

@@ -2,7 +2,7 @@
 import { detectors } from '../../monitoring/detectors/detectors.ts';
 import { anomaliesIn, valuesOf } from '../../monitoring/detectors/watch-detectors.ts';
 import { errorsOf, explainSilence } from '../../monitoring/explain/explain-silence.ts';
-import type { Reason } from '../../monitoring/explain/reasons.ts';
+import { describeNumber, type Reason } from '../../monitoring/explain/reasons.ts';
 import { missingInputs } from '../../monitoring/explain/selectors.ts';
 import type { MappedMetric } from '../../monitoring/mapping/map-metrics.ts';
 import { parseExpression } from '../../monitoring/promql/parse.ts';
@@ -32,10 +32,10 @@ export interface Observation {
   readonly explain: () => readonly Reason[];
 }
 
-const healthyReason: Reason = {
+const healthyReason = (value?: number): Reason => ({
   kind: 'healthy',
-  text: 'it fires on the healthy system too, so it says nothing about the incident',
-};
+  text: `it fires on the healthy system too${value === undefined ? '' : `, with the value ${describeNumber(value)}`}`,
+});
 
 export function observeRules(
   run: MonitoredRun,
@@ -61,7 +61,8 @@ export function observeRules(
           ...missingInputs(rule.expression, rules, store),
         ];
       const late = periods.filter(({ endMs = horizonMs }) => endMs >= traffic.startMs);
-      if (firing(late).length > 0) return [healthyReason];
+      const [anyway] = firing(late);
+      if (anyway !== undefined) return [healthyReason(anyway.alert.value)];
       const timesMs = evaluationTimes(intervalMs ?? watch.evaluateEveryMs, horizonMs, watch)
         .filter((atMs) => atMs >= traffic.startMs)
         .map((atMs) => atMs - queryOffsetMs);
@@ -168,7 +169,7 @@ export function observeDetectors(
       caused,
       flaps: Math.max(0, caused.length - 1),
       falseAlarms,
-      explain: () => (caused.length > 0 ? [] : isAlarmed ? [healthyReason] : explain()),
+      explain: () => (caused.length > 0 ? [] : isAlarmed ? [healthyReason()] : explain()),
     };
   });
 }

@@ -1,0 +1,61 @@
+/** Who is paged, when and how often, over all runs. */
+import { listed } from '../../model/data/listed.ts';
+import type { AlertFigures } from './alert-figures.ts';
+import { range, type Table } from './alert-words.ts';
+
+/** For each receiver: when the first page for the incident comes, and how many notifications with firing alerts. */
+export function notificationRows({ results }: AlertFigures) {
+  const all = results.flatMap((run) => [...run.notifications, ...run.healthyNotifications]);
+  return [...new Set(all.map(({ receiver }) => receiver))].map((receiver) => {
+    const runs = results.map(({ startMs, caused, notifications, healthyNotifications }) => {
+      const own = notifications.filter((one) => one.receiver === receiver && one.atMs >= startMs);
+      const first = own.find(({ firing }) => caused.some((one) => firing.includes(one)));
+      return {
+        delayMs: first === undefined ? [] : [first.atMs - startMs],
+        pages: own.filter(({ firing }) => firing.length > 0).length,
+        resolved: own.filter(({ firing }) => firing.length === 0).length,
+        whenHealthy: healthyNotifications.filter(
+          (one) => one.receiver === receiver && one.firing.length > 0,
+        ).length,
+      };
+    });
+    return {
+      receiver,
+      delaysMs: runs.flatMap(({ delayMs }) => delayMs),
+      pages: runs.map(({ pages }) => pages),
+      resolved: runs.map(({ resolved }) => resolved),
+      pagesWhenHealthy: runs.reduce((sum, { whenHealthy }) => sum + whenHealthy, 0),
+      timeIntervals: [
+        ...new Set(all.flatMap((one) => (one.receiver === receiver ? one.timeIntervals : []))),
+      ],
+    };
+  });
+}
+
+/** Without rows if several values of `for` are compared. */
+export function notificationTable(figures: AlertFigures): Table & { readonly note: string } {
+  const { analysis, results } = figures;
+  const head = ['receiver', 'paged in', 'first page after', 'pages in a run', 'pages when healthy'];
+  if ((analysis.forMs?.length ?? 0) > 1) return { head, rows: [], note: '' };
+  const rows = notificationRows(figures);
+  const intervals = [...new Set(rows.flatMap(({ timeIntervals }) => timeIntervals))];
+  const notes = [
+    rows.length === 0 && 'Nobody is notified.',
+    rows.length > 0 &&
+      analysis.alertmanager === undefined &&
+      'Pages: grouped by alert name, with group_wait 30s, group_interval 5m and repeat_interval 4h; --alertmanager FILE applies your routes.',
+    intervals.length > 0 &&
+      `The time intervals ${listed(intervals)} are not applied: their routes count as active.`,
+  ];
+  return {
+    head,
+    rows: rows.map(({ receiver, delaysMs, pages, pagesWhenHealthy }) => [
+      receiver,
+      `${delaysMs.length} of ${results.length}`,
+      range(delaysMs),
+      range(pages, String),
+      pagesWhenHealthy === 0 ? 'none' : String(pagesWhenHealthy),
+    ]),
+    note: notes.filter((note) => note !== false).join(' '),
+  };
+}
