@@ -4,14 +4,14 @@ import { recordersOf } from '../history/lookback.ts';
 import type { MappedMetric } from '../mapping/map-metrics.ts';
 import { describeExpression, describeSelector, metricOf, operandsOf } from '../promql/describe.ts';
 import { describeDuration } from '../promql/duration.ts';
-import { type EvaluationOptions, evaluate } from '../promql/evaluate.ts';
+import { type EvaluationOptions, type Evaluator, evaluatorOn } from '../promql/evaluate.ts';
 import type { Expression, Selector } from '../promql/expression.ts';
 import { binary } from '../promql/operators.ts';
 import type { Value } from '../promql/value.ts';
 import type { Rule } from '../rules/rule-file.ts';
 import { describeLabels, type SeriesStore } from '../series.ts';
 import { describeNumber, isNotSimulated, type Reason, shortened } from './reasons.ts';
-import { distinctReasons, scrapedSelectors, unmatched } from './selectors.ts';
+import { distinctReasons, longestWindowMs, scrapedSelectors, unmatched } from './selectors.ts';
 
 export interface Evaluated {
   readonly store: SeriesStore;
@@ -34,12 +34,14 @@ const mirrored: Readonly<Record<string, string>> = {
 
 export class EmptyResult {
   readonly #run: Evaluated;
+  readonly #query: Evaluator;
   readonly #timesMs: readonly number[];
   readonly #values = new Map<Expression, readonly Value[]>();
   readonly #followed = new Map<Rule, readonly Reason[]>();
 
   constructor(run: Evaluated, timesMs: readonly number[]) {
     this.#run = run;
+    this.#query = evaluatorOn(run.store, run.options, 0);
     this.#timesMs = timesMs;
   }
 
@@ -155,6 +157,7 @@ export class EmptyResult {
       operator,
       peak,
       threshold,
+      windowMs: longestWindowMs(measured, this.#run.rules),
       metrics: [...new Set(selectors.flatMap((selector) => metricOf(selector) ?? []))],
       text: `${show(measured)} ${verb} ${describeNumber(peak)}, and the rule needs ${operator} ${describeNumber(threshold)}`,
     };
@@ -187,12 +190,11 @@ export class EmptyResult {
   }
 
   #valuesOf(expression: Expression): readonly Value[] {
-    const { store, options } = this.#run;
     const known = this.#values.get(expression);
     if (known !== undefined) return known;
     const values = this.#timesMs.map((atMs): Value => {
       try {
-        const value = evaluate(expression, store, atMs, options);
+        const value = this.#query(expression, atMs);
         // Only whether a window has samples matters here, and it can have millions.
         return value.type === 'matrix'
           ? { type: 'vector', samples: value.windows.map(({ labels }) => ({ labels, value: 0 })) }

@@ -18,6 +18,8 @@ export type Reason = { readonly text: string } & (
       /** The value that came closest to the threshold. */
       readonly peak: number;
       readonly threshold: number;
+      /** The longest range that the value is computed over. */
+      readonly windowMs: number;
       /** The scraped metrics that the value is computed from. */
       readonly metrics: readonly string[];
     }

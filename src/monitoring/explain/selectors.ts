@@ -1,7 +1,13 @@
 /** Why a selector selects no series. */
 import { listed } from '../../model/data/listed.ts';
 import { recordersOf, withDependencies } from '../history/lookback.ts';
-import { describeMatcher, describeSelector, metricOf, selectorsOf } from '../promql/describe.ts';
+import {
+  describeMatcher,
+  describeSelector,
+  metricOf,
+  operandsOf,
+  selectorsOf,
+} from '../promql/describe.ts';
 import type { Expression, Selector } from '../promql/expression.ts';
 import type { Rule } from '../rules/rule-file.ts';
 import { metricName, type SeriesStore } from '../series.ts';
@@ -43,18 +49,28 @@ export function unmatched(selector: Selector, store: SeriesStore): Reason | unde
   return undefined;
 }
 
-/** The selectors of scraped metrics that the expression reads, directly or through recording rules. */
-export function scrapedSelectors(
-  expression: Expression,
-  rules: readonly Rule[],
-): readonly Selector[] {
+/** The expression, and those of the recording rules that it reads, directly or not. */
+function withRecorded(expression: Expression, rules: readonly Rule[]): readonly Expression[] {
   const seen = new Set<Rule>();
   const recording = selectorsOf(expression)
     .flatMap((selector) => recordersOf(selector, rules))
     .flatMap((rule) => withDependencies(rule, rules, seen));
-  return [expression, ...recording.map((rule) => rule.expression)]
+  return [expression, ...recording.map((rule) => rule.expression)];
+}
+
+export function scrapedSelectors(
+  expression: Expression,
+  rules: readonly Rule[],
+): readonly Selector[] {
+  return withRecorded(expression, rules)
     .flatMap(selectorsOf)
     .filter((selector) => recordersOf(selector, rules).length === 0);
+}
+
+export function longestWindowMs(expression: Expression, rules: readonly Rule[]): number {
+  const longestIn = (one: Expression): number =>
+    Math.max('rangeMs' in one ? one.rangeMs : 0, ...operandsOf(one).map(longestIn));
+  return Math.max(...withRecorded(expression, rules).map(longestIn));
 }
 
 /** What the expression reads and the simulation lacks. */

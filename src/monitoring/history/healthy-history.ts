@@ -4,7 +4,7 @@
  */
 import { UserMistake } from '../../model/data/errors.ts';
 import { describeDuration } from '../promql/duration.ts';
-import { instantSamples } from '../promql/evaluate.ts';
+import { evaluatorOn, samplesIn } from '../promql/evaluate.ts';
 import type { Sample } from '../promql/value.ts';
 import { recorded } from '../rules/evaluate-rules.ts';
 import type { RuleGroup } from '../rules/rule-file.ts';
@@ -94,10 +94,10 @@ export class HealthyHistory {
     watch: WatchOptions & { readonly evaluateEveryMs: number },
   ): void {
     const { intervalMs: everyMs = watch.evaluateEveryMs, queryOffsetMs = 0, limit = 0 } = group;
-    const options = { stepMs: watch.evaluateEveryMs, ...watch };
+    const query = evaluatorOn(this.#past, { stepMs: watch.evaluateEveryMs, ...watch }, 0);
     const samplesAt = (atMs: number): readonly Sample[] => {
       try {
-        const samples = recorded(rule, instantSamples(rule.expression, this.#past, atMs, options));
+        const samples = recorded(rule, samplesIn(query(rule.expression, atMs)));
         return limit > 0 && samples.length > limit ? [] : samples;
       } catch (error) {
         // The evaluations of the run report the same error.

@@ -15,13 +15,11 @@ import {
   quantileOverTime,
   rangeFunctions,
 } from './range-functions.ts';
+import { SubqueryCache, subqueryWindows } from './subqueries.ts';
 import { type Sample, scalarOf, type Value, vectorOf, type Window, withoutName } from './value.ts';
-import { endsOf, windowOf } from './windows.ts';
+import { endsOf, firstAfter, windowOf } from './windows.ts';
 
 type Range = Extract<Expression, { kind: 'range' }>;
-
-/** A subquery is evaluated once for each step. */
-const maxSubquerySteps = 1_000_000;
 
 export interface EvaluationOptions {
   /** How old the last sample of a series can be. Default 5 minutes. */
@@ -49,24 +47,48 @@ export function evaluate(
   options: EvaluationOptions = {},
 ): Value {
   validateWatchOptions('evaluate', options);
+  return evaluatorOn(source, options)(expression, atMs);
+}
+
+export type Evaluator = (expression: string | Expression, atMs: number) => Value;
+
+/** Evaluates many queries. With `settleMs`, the caller promises that samples so much older than a query are final. */
+export function evaluatorOn(
+  source: SeriesSource,
+  options: EvaluationOptions,
+  settleMs?: number,
+): Evaluator {
   const { lookbackMs = 300_000, stepMs = 60_000, version = 2 } = options;
-  const parsed = typeof expression === 'string' ? parseExpression(expression, version) : expression;
-  return new Evaluation(source, { lookbackMs, stepMs, version }, atMs).at(parsed, atMs);
+  const cache = settleMs === undefined ? undefined : new SubqueryCache(settleMs);
+  return (expression, atMs) => {
+    const parsed =
+      typeof expression === 'string' ? parseExpression(expression, version) : expression;
+    return new Evaluation(source, { lookbackMs, stepMs, version }, atMs, cache).at(parsed, atMs);
+  };
 }
 
 /** The samples of an instant vector; a scalar is one sample without labels. */
-export function instantSamples(...query: Parameters<typeof evaluate>): readonly Sample[] {
-  const value = evaluate(...query);
+export function samplesIn(value: Value): readonly Sample[] {
   if (value.type === 'scalar') return [{ labels: {}, value: value.value }];
   return value.type === 'vector' ? value.samples : [];
 }
+
+export const instantSamples = (...query: Parameters<typeof evaluate>) =>
+  samplesIn(evaluate(...query));
 
 class Evaluation {
   readonly #source: SeriesSource;
   readonly #options: Required<EvaluationOptions>;
   readonly #queryMs: number;
+  readonly #cache: SubqueryCache | undefined;
 
-  constructor(source: SeriesSource, options: Required<EvaluationOptions>, queryMs: number) {
+  constructor(
+    source: SeriesSource,
+    options: Required<EvaluationOptions>,
+    queryMs: number,
+    cache?: SubqueryCache,
+  ) {
+    this.#cache = cache;
     this.#queryMs = queryMs;
     this.#source = source;
     this.#options = options;
@@ -223,37 +245,21 @@ class Evaluation {
     return windowOf(series, ...this.#indexes(series, fromMs, toMs));
   }
 
-  #subquery(
-    { of, rangeMs, stepMs, shift }: Extract<Expression, { kind: 'subquery' }>,
-    atMs: number,
-  ): Value {
+  #subquery(subquery: Extract<Expression, { kind: 'subquery' }>, atMs: number): Value {
+    const { of, rangeMs, stepMs, shift } = subquery;
     const toMs = this.#shifted(shift, atMs);
     const fromMs = toMs - rangeMs;
     const step = stepMs ?? this.#options.stepMs;
-    if (rangeMs / step > maxSubquerySteps)
-      throw new UserMistake(
-        `a subquery has more than ${maxSubquerySteps} steps; use a longer step`,
-      );
-    const windows = new Map<
-      string,
-      { labels: Window['labels']; timesMs: number[]; values: number[] }
-    >();
-    // Times of a subquery are multiples of its step, whatever the time of the evaluation.
-    let time = Math.ceil(fromMs / step) * step;
-    if (this.#options.version === 3 && time === fromMs) time += step;
-    for (; time <= toMs; time += step) {
-      for (const { labels, value: sampled } of samplesOf(this.at(of, time))) {
-        const key = labelsKey(labels);
-        let window = windows.get(key);
-        if (window === undefined) {
-          window = { labels, timesMs: [], values: [] };
-          windows.set(key, window);
-        }
-        window.timesMs.push(time);
-        window.values.push(sampled);
-      }
-    }
-    return { type: 'matrix', windows: [...windows.values()], fromMs, toMs };
+    let firstMs = Math.ceil(fromMs / step) * step;
+    if (this.#options.version === 3 && firstMs === fromMs) firstMs += step;
+    const steps = {
+      firstMs,
+      toMs,
+      stepMs: step,
+      samplesAt: (ms: number) => samplesOf(this.at(of, ms)),
+    };
+    const windows = this.#cache?.windows(subquery, this.#queryMs, steps) ?? subqueryWindows(steps);
+    return { type: 'matrix', windows, fromMs, toMs };
   }
 }
 
@@ -262,19 +268,7 @@ function samplesOf(value: Value): readonly Sample[] {
   return value.samples;
 }
 
-/** The index of the first time after this one, by bisection. */
-function firstAfter(timesMs: readonly number[], timeMs: number): number {
-  let low = 0;
-  let high = timesMs.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((timesMs[middle] as number) <= timeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
-/** Refuses two results with the same labels, which no series could be told apart by. */
+/** Rejects two results with the same labels, which no series could be told apart by. */
 function distinct(samples: readonly Sample[]): Value {
   const seen = new Set<string>();
   for (const { labels } of samples) {

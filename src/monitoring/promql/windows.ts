@@ -88,3 +88,15 @@ function scan(breaks: Breaks, values: Series['values'], to: number): void {
   breaks.scanned = index;
   breaks.previous = previous;
 }
+
+/** The index of the first time after this one, by bisection. */
+export function firstAfter(timesMs: readonly number[], timeMs: number): number {
+  let low = 0;
+  let high = timesMs.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((timesMs[middle] as number) <= timeMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

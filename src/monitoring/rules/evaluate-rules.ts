@@ -2,7 +2,12 @@
 
 import { UserMistake } from '../../model/data/errors.ts';
 import { validateWatchOptions } from '../known-options.ts';
-import { type EvaluationOptions, instantSamples } from '../promql/evaluate.ts';
+import {
+  type EvaluationOptions,
+  type Evaluator,
+  evaluatorOn,
+  samplesIn,
+} from '../promql/evaluate.ts';
 import type { Sample } from '../promql/value.ts';
 import { withoutName } from '../promql/value.ts';
 import { type Labels, labelsKey, metricName, type SeriesStore, withoutEmpty } from '../series.ts';
@@ -70,6 +75,7 @@ export class RuleEvaluator {
   readonly #groups: readonly RuleGroup[];
   readonly #store: SeriesStore;
   readonly #options: RuleOptions;
+  readonly #query: Evaluator;
   readonly #states = new Map<Rule, RuleState>();
   /** When each group was last evaluated: a group can have an interval of its own. */
   readonly #evaluatedMs = new Map<RuleGroup, number>();
@@ -85,6 +91,12 @@ export class RuleEvaluator {
     this.#groups = groups;
     this.#store = store;
     this.#options = options;
+    // A group with `query_offset` writes its samples that far in the past.
+    this.#query = evaluatorOn(
+      store,
+      options,
+      Math.max(0, ...groups.map(({ queryOffsetMs = 0 }) => queryOffsetMs)),
+    );
     for (const { rules } of groups)
       for (const rule of rules)
         this.#states.set(rule, { active: new Map(), written: new Map(), mistake: undefined });
@@ -161,7 +173,7 @@ export class RuleEvaluator {
     const state = this.#states.get(rule) as RuleState;
     const queryMs = atMs - queryOffsetMs;
     try {
-      const samples = instantSamples(rule.expression, this.#store, queryMs, this.#options);
+      const samples = samplesIn(this.#query(rule.expression, queryMs));
       const series =
         rule.kind === 'record'
           ? recorded(rule, samples)
@@ -229,7 +241,7 @@ export class RuleEvaluator {
       value,
       externalLabels: this.#options.externalLabels ?? {},
       externalUrl: this.#options.externalUrl,
-      query: (expression) => instantSamples(expression, this.#store, atMs, this.#options),
+      query: (expression) => samplesIn(this.#query(expression, atMs)),
     });
   }
 

@@ -95,7 +95,7 @@ function timeLineOf(figures: AlertFigures, acted: ActingFigures | undefined): Ti
   const curve = (series: SeriesStore, name: string, expression: string, hue: Hue) => ({
     name,
     hue,
-    points: pointsOf(series, expression, Math.max(analysis.scrapeMs, horizonMs / 500), horizonMs),
+    points: pointsOf(series, expression, analysis.scrapeMs, horizonMs),
   });
   // The mapping can replace the simulator's own metrics, so the curves have scrapes of their own.
   const own = new SeriesStore();
@@ -210,9 +210,11 @@ function actRows({ acts, first: { acted } }: ActingFigures): TimeLine['rows'] {
   });
 }
 
-function pointsOf(series: SeriesStore, expression: string, stepMs: number, horizonMs: number) {
+function pointsOf(series: SeriesStore, expression: string, scrapeMs: number, horizonMs: number) {
+  // Before the first full window a rate would seem to rise from 0.
+  const [fromMs, stepMs] = [4 * scrapeMs, Math.max(scrapeMs, horizonMs / 500)];
   const points: (readonly [atMs: number, value: number])[] = [];
-  for (let atMs = stepMs; atMs <= horizonMs; atMs += stepMs) {
+  for (let atMs = fromMs; atMs <= horizonMs; atMs += stepMs) {
     const result = evaluate(expression, series, atMs);
     const value = result.type === 'vector' ? (result.samples[0]?.value ?? 0) : 0;
     points.push([atMs, Math.round(value * 1000) / 1000]);

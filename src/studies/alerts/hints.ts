@@ -8,6 +8,11 @@ type Threshold = Extract<Reason, { kind: 'threshold' }>;
 export function hintsFor(reason: Reason, figures: AlertFigures): readonly string[] {
   const { analysis, startMs, endMs } = figures;
   const bucketHints = reason.kind === 'threshold' ? beyondBuckets(reason, figures) : [];
+  if (
+    reason.kind === 'missing-metric' &&
+    /^[^:]*(error|fail|latency|duration)[^:]*$/.test(reason.metric)
+  )
+    return ['if it measures the requests to your service, export it with --map'];
   if (bucketHints.length > 0 || analysis.incident.isOwnSystem) return bucketHints;
   if (reason.kind === 'pending' && reason.pendingMs >= (endMs - startMs) / 3) {
     const minutes = Math.ceil((endMs - startMs + reason.forMs - reason.pendingMs) / 60_000) + 2;
@@ -15,7 +20,11 @@ export function hintsFor(reason: Reason, figures: AlertFigures): readonly string
   }
   if (reason.kind === 'healthy')
     return ['--load, --latency and --baseline-errors say what is healthy'];
-  if (reason.kind === 'not-absent' && analysis.incident.setup !== undefined)
+  if (
+    reason.kind === 'not-absent' &&
+    !/^up\b/.test(reason.text) &&
+    analysis.incident.setup !== undefined
+  )
     return ['try --incident service-down'];
   return reason.kind === 'threshold' ? outOfReach(reason, figures) : [];
 }
@@ -35,14 +44,21 @@ function beyondBuckets(
 }
 
 function outOfReach(
-  { expression, operator, peak, metrics }: Threshold,
-  { analysis, mapping }: AlertFigures,
+  { expression, operator, peak, windowMs, metrics }: Threshold,
+  { analysis, mapping, startMs, endMs }: AlertFigures,
 ) {
   const { setup } = analysis.incident;
   if (setup === undefined) return [];
   const roles = metrics.map((metric) => mapping.find(({ name }) => name === metric)?.role);
   if (roles.includes('up'))
     return ['the service itself stays up in this incident: try --incident service-down'];
+  if (
+    windowMs > endMs - startMs &&
+    peak > 0 &&
+    operator.startsWith('>') &&
+    !expression.includes('quantile')
+  )
+    return ['the incident is shorter than the window: raise --minutes'];
   if (roles.includes('quantile') || metrics.some((metric) => /_(bucket|sum|max)$/.test(metric))) {
     const { timeoutMs, policy } = { ...setup.scenario.parameters, ...setup.parameters };
     return String(policy).includes('timeout') && Number(timeoutMs) < 5000

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { evaluate, SeriesStore } from '../../src/monitoring/index.ts';
 import { describeExpression } from '../../src/monitoring/promql/describe.ts';
-import { instantSamples } from '../../src/monitoring/promql/evaluate.ts';
+import { evaluatorOn, instantSamples } from '../../src/monitoring/promql/evaluate.ts';
 import { parseExpression } from '../../src/monitoring/promql/parse.ts';
 import { hasSharedData, sharedPath } from '../prerequisites.ts';
 import { expressions } from './expressions.ts';
@@ -100,4 +100,24 @@ test('the indexed rate of a long window equals that of a copy of its samples', (
     }),
     { seed: 4, numRuns: 20 },
   );
+});
+
+test('cached subqueries have the values of uncached ones while the series grow', () => {
+  const queries = [
+    'x[200s:1s]',
+    'rate(x[5s])[400s:3s] offset 7s',
+    'max_over_time(x[120s:1s])[110s:1s]',
+    '(x offset -5s)[200s:1s]',
+  ];
+  const store = new SeriesStore();
+  const cached = evaluatorOn(store, { lookbackMs: 2000 }, 0);
+  const values = fc.sample(fc.option(fc.nat(99)), { seed: 5, numRuns: 300 });
+  for (const [second, value] of values.entries()) {
+    store.add({ __name__: 'x' }, second * 1000, value);
+    if (second % 37 > 1) continue;
+    for (const query of queries)
+      expect(cached(query, second * 1000)).toEqual(
+        evaluate(query, store, second * 1000, { lookbackMs: 2000 }),
+      );
+  }
 });
