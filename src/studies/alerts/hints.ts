@@ -13,6 +13,8 @@ export function hintsFor(reason: Reason, figures: AlertFigures): readonly string
     /^[^:]*(error|fail|latency|duration)[^:]*$/.test(reason.metric)
   )
     return ['if it measures the requests to your service, export it with --map'];
+  if (reason.kind === 'unused-status' && !/"\W*4/.test(reason.selector))
+    return ['--status sets the status of failures'];
   if (bucketHints.length > 0 || analysis.incident.isOwnSystem) return bucketHints;
   if (reason.kind === 'pending' && reason.pendingMs >= (endMs - startMs) / 3) {
     const minutes = Math.ceil((endMs - startMs + reason.forMs - reason.pendingMs) / 60_000) + 2;
