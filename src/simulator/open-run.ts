@@ -8,8 +8,11 @@ import type { RunFile } from '../model/relation/trace.ts';
 import { release } from '../model/release.ts';
 import type { Property, Verdict } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { contradictsSeed } from './recorded-run.ts';
-import { type Divergence, type Replay, replayPrefix } from './replay.ts';
+import { isDeadEnd } from './dead-ends.ts';
+import type { Ending } from './outcome.ts';
+import { isDisturbance, quietMs } from './quiet-time.ts';
+import { contradictsSeed, reproduce } from './recorded-run.ts';
+import { type Divergence, type Replay, type ReplayedPrefix, replayPrefix } from './replay.ts';
 
 export interface OpenedRun {
   /** The decisions that are still possible. Undefined if the system no longer starts as the header asks. */
@@ -37,20 +40,48 @@ export interface SystemSource {
 
 /** Throws a {@link UserMistake} if the file was edited or the user's module has changed, and the run diverges. */
 export function openRun(system: AnySystem, file: RunFile, source: SystemSource): OpenedRun {
-  const { replay, divergence } = attemptReplay(system, file);
-  if (replay?.same === true) return { replay, note: undefined, corrected: undefined };
+  const prefix = attemptReplay(system, file);
+  const { replay, divergence } = prefix;
+  if ('last' in prefix && prefix.replay.same && !isNewlyStuck(file, prefix))
+    return { replay, note: undefined, corrected: undefined };
   const symptom = describeSymptom(file, replay, divergence);
   const cause = userCause(system, file, source);
   if (cause === undefined) {
     const reason = `${upgradeCause(file, source)}: ${symptom}`;
     const recordedVerdict = recordedVerdictOf(file, system);
-    const divergesAt = divergence?.decision ?? null;
-    return { replay, note: reason, corrected: { reason, recordedVerdict, divergesAt } };
+    const corrected = { reason, recordedVerdict, divergesAt: divergence?.decision ?? null };
+    const isUnsettled = replay?.ending?.outcome === 'stuck' && recordedVerdict !== 'violated';
+    return {
+      replay: isUnsettled ? { ...replay, ending: unsettled } : replay,
+      note: reason,
+      corrected,
+    };
   }
+  if (replay?.same === true) return { replay, note: undefined, corrected: undefined };
   // A violation that these decisions show is real, whatever has changed.
   if (replay !== undefined && divergence === undefined && replay.violated.length > 0)
     return { replay, note: `${cause}: ${symptom}`, corrected: undefined };
   throw new DivergedRun(`${cause}: ${symptom}`);
+}
+
+/** The current code may have more to do where the recording ends, which does not show that it is stuck. */
+export const unsettled: Ending = {
+  outcome: 'unknown',
+  reason: 'the current code has not settled where the recorded run ends',
+};
+
+/** Whether the final state looks stuck only by today's rules, which may need a longer run than was recorded. */
+function isNewlyStuck(file: RunFile, { replay, instance, last }: ReplayedPrefix): boolean {
+  const { system } = instance;
+  if (replay.ending?.outcome !== 'stuck' || replay.violated.length > 0) return false;
+  if (recordedVerdictOf(file, system) === 'violated') return false;
+  const again = reproduce(system, file);
+  if (again !== undefined) return again.outcome !== 'stuck';
+  if (file.footer.result !== undefined) return true;
+  // A file of 0.1.0 does not say whether its run was stuck, but it shows whether there was time to settle.
+  const disturbedAt = file.decisions.findLast(({ decision }) => isDisturbance(decision))?.atUs ?? 0;
+  const calmMs = ((file.decisions.at(-1)?.atUs ?? 0) - disturbedAt) / 1000;
+  return calmMs < quietMs(instance) && !isDeadEnd(instance, last, false);
 }
 
 export class DivergedRun extends UserMistake {
@@ -80,6 +111,8 @@ function describeSymptom(
   replay: Replay | undefined,
   divergence: Divergence | undefined,
 ): string {
+  if (replay?.same === true)
+    return 'the last state is the recorded one, but it is classified differently';
   if (divergence === undefined)
     return 'every decision is possible, but the last state is not the recorded one';
   if (replay === undefined) return `the system does not start as recorded: ${divergence.message}`;

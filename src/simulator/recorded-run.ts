@@ -45,7 +45,7 @@ function hasDecisionsOf({ decisions }: RunFile, { trace }: Run): boolean {
  * Simulates the run again from its seed. Undefined if that does not give the recorded digest: the system has changed,
  * or the run needs settings that are not in the file.
  */
-function reproduce(system: AnySystem, { header, footer }: RunFile): Run | undefined {
+export function reproduce(system: AnySystem, { header, footer }: RunFile): Run | undefined {
   const { seed, scenario, parameters, faults = [], operations, workload } = header;
   if (footer.digest === undefined || seed === undefined) return undefined;
   try {

@@ -8,8 +8,9 @@ import { apply, initialState } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
 import type { RunFile, TraceEntry } from '../model/relation/trace.ts';
 import { withWorkload } from '../model/situation/workload.ts';
-import { instantiate } from '../model/system/instance.ts';
+import { type Instance, instantiate } from '../model/system/instance.ts';
 import type { HistoryExplanation, Property } from '../model/system/property.ts';
+import type { State } from '../model/system/state.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { View } from '../model/system/view.ts';
 import { type Ending, endingOf } from './outcome.ts';
@@ -59,11 +60,15 @@ export interface Divergence {
   readonly message: string;
 }
 
+export interface ReplayedPrefix {
+  readonly replay: Replay;
+  readonly divergence: Divergence | undefined;
+  readonly instance: Instance;
+  readonly last: State;
+}
+
 /** Applies the decisions up to the first one that is not possible. */
-export function replayPrefix(
-  system: AnySystem,
-  file: RunFile,
-): { readonly replay: Replay; readonly divergence: Divergence | undefined } {
+export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
   if (file?.header === undefined || !Array.isArray(file.decisions))
     throw new UserMistake(
       `the run file is ${inWords(file)}; it must have a header and decisions, as runFileOf returns it`,
@@ -129,7 +134,7 @@ export function replayPrefix(
     explanations,
     ...(isComplete ? aboutOf(instance.properties, header, violated) : {}),
   };
-  return { replay: done, divergence };
+  return { replay: done, divergence, instance, last: state };
 }
 
 /**

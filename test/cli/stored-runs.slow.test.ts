@@ -119,6 +119,24 @@ test('a run that ends earlier than the corrected code does is not reported as st
   expect(json).toMatchObject({ verdict: 'unknown', corrected: { divergesAt: null } });
 });
 
+test('a run that was cut off while busy is not reported as stuck by newer rules', async () => {
+  const busy = run(systemNamed('multi-paxos'), { seed: 1, horizonMs: 15, trace: 'decisions' });
+  // Rules that called this state blocked would not have recorded the outcome as unknown.
+  const { header, decisions, footer } = runFileOf(busy);
+  const file = sealRunFile(
+    { header, decisions, footer: { state: footer.state } },
+    { system: busy.system, verdict: 'holds', violated: [], outcome: 'blocked' },
+    busy.end,
+  );
+  for (const one of [file, legacy(file)])
+    expect(await replayJson(one)).toMatchObject({
+      verdict: 'unknown',
+      outcome: 'unknown',
+      same: true,
+      corrected: { recordedVerdict: 'holds', divergesAt: null },
+    });
+});
+
 test('the explorer follows a run of a system that reads a clock', () => {
   const system = systemNamed('kv-raft/leases');
   const file = runFileOf(run(system, { seed: 1, horizonMs: 400, trace: 'decisions' }));
@@ -189,6 +207,14 @@ describe("a run of the user's module", () => {
     expect(out.match(/^ +\d+\. /gm)).toHaveLength(fresh.decisions.length);
     expect((await replayOf('misspelt.ts', misspelt, modules.good)).code).toBe(2);
     expect((await replayOf('broken.mjs', "throw new Error('broken');")).code).toBe(2);
+  });
+
+  test('without properties keeps the verdict that 0.1.0 gave it', async () => {
+    folder.write('mute.ts', modules.mute);
+    await command('run mute.ts --seed 1 --trace mute.jsonl');
+    const { code, out } = await replay(legacy(read(folder.file('mute.jsonl'))));
+    expect(code).toBe(0);
+    expect(out).toContain('holds: as recorded, but no property is evaluated');
   });
 
   test('is shown by --recorded when the module is gone', async () => {

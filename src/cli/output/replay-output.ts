@@ -2,7 +2,7 @@
 import type { RunFile, Verdict } from '../../index.ts';
 import { describeRecordedRun } from '../../reports/story/recorded.ts';
 import { story } from '../../reports/story/story.ts';
-import type { OpenedRun } from '../../simulator/open-run.ts';
+import { type OpenedRun, unsettled } from '../../simulator/open-run.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
 import { paint, paintVerdict, wrapped } from './layout.ts';
@@ -70,11 +70,7 @@ export function replayText(
         wrapped(`note: ${note}`, width, 0, 2),
     wrapped(paintVerdict(verdict, sentence, hasColour), width),
   ];
-  if (
-    replay?.ending !== undefined &&
-    replay.violated.length === 0 &&
-    (replay.same || verdict !== 'unknown')
-  )
+  if (replay?.ending !== undefined && replay.violated.length === 0 && replay.ending !== unsettled)
     parts.push(
       wrapped(describeOutcome(replay.ending.outcome, replay.ending.reason, replay.end), width),
     );

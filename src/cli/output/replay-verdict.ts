@@ -1,6 +1,6 @@
 /** The verdict of a replay, with the sentence that explains it. */
 import type { AnySystem, Property, RunFile, Verdict } from '../../index.ts';
-import type { OpenedRun } from '../../simulator/open-run.ts';
+import { type OpenedRun, unsettled } from '../../simulator/open-run.ts';
 import { isJudged } from '../../simulator/replay.ts';
 import { nothingEvaluated } from './run-verdict.ts';
 
@@ -25,22 +25,22 @@ export const cannotReplay = verdictWith('unknown', 'the current code cannot make
 export function replayVerdict(
   system: AnySystem,
   { header, decisions }: RunFile,
-  { replay, corrected }: OpenedRun,
+  { replay }: OpenedRun,
 ): ReplayVerdict {
   if (replay !== undefined && replay.violated.length > 0)
     return verdictWith('violated', replay.violated.join(', '));
   if (replay === undefined || replay.trace.length < decisions.length) return cannotReplay;
-  if (replay.ending?.outcome === 'stuck')
-    // Corrected code may have more to do where the recording ends.
-    return corrected !== undefined && corrected.recordedVerdict !== 'violated'
-      ? verdictWith('unknown', 'the current code has not settled where the recorded run ends')
-      : verdictWith('violated', 'the run is stuck');
+  if (replay.ending === unsettled) return verdictWith('unknown', `${unsettled.reason}`);
+  if (replay.ending?.outcome === 'stuck') return verdictWith('violated', 'the run is stuck');
   const { property: name } = header;
   const properties = (system.properties ?? []) as readonly Property[];
   const property = properties.find((one) => one.name === name);
   const isEvaluated = (one: Property) => pathKinds.includes(one.kind) && isJudged(one, header);
   if (name === undefined && !properties.some(isEvaluated))
-    return { verdict: 'unknown', sentence: nothingEvaluated('on this path') };
+    // A stored file keeps the verdict that its version gave it.
+    return header.release === undefined
+      ? verdictWith('holds', 'as recorded, but no property is evaluated on this path')
+      : { verdict: 'unknown', sentence: nothingEvaluated('on this path') };
   if (name === undefined || property?.kind === 'reachable')
     return verdictWith('holds', 'no property is violated on this path');
   if (property === undefined)
