@@ -12,6 +12,7 @@ import { historySeconds } from './histories.ts';
 import { kernelTurns, nakedKernel, ownKernel } from './kernel.ts';
 import { nakedCommit } from './naked-commit.ts';
 import { reductions } from './reduction.ts';
+import { regressions } from './regressions.ts';
 import { longRun, participants, swarm, swarmSeconds, workerSeconds } from './simulator.ts';
 import {
   againstSpin,
@@ -251,6 +252,7 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
     ]),
   ),
   threads: twoThreads,
+  regressions: () => regressions(...process.argv.slice(3)),
   histories,
   swarm: swarmRuns,
   long: oneLongRun,

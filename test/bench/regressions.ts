@@ -1,0 +1,86 @@
+/**
+ * `npm run bench -- regressions [COMMIT] [NAME]`: the CPU time of the working tree on the user models, as a ratio to that of
+ * an earlier commit. Each measurement has a process of its own, since a user's check starts cold too.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildSync } from 'esbuild';
+import { userModels } from './user-models.ts';
+
+const root = fileURLToPath(new URL('../../', import.meta.url));
+/** The first release. */
+const defaultCommit = 'f26360a';
+const rounds = 5;
+const maxRatio = 2;
+const timeoutMs = 120_000;
+
+const measuringProgram = `
+import { userModels } from './test/bench/user-models.ts';
+const before = process.cpuUsage();
+const summary = userModels[process.argv[2]]();
+const { user, system } = process.cpuUsage(before);
+console.log(JSON.stringify({ summary, seconds: (user + system) / 1e6 }));`;
+
+interface Measurement {
+  readonly summary: string;
+  readonly seconds: number;
+}
+
+/** Prints one line for each model. Sets exit code 1 if a result differs or a ratio is above the limit. */
+export function regressions(commit = defaultCommit, filter = ''): void {
+  const folder = mkdtempSync(join(tmpdir(), 'counterpoint-bench-'));
+  try {
+    const sources = execFileSync('git', ['archive', commit, 'src'], { cwd: root, maxBuffer: 2 ** 30 });
+    execFileSync('tar', ['-x', '-C', folder], { input: sources });
+    const earlier = bundle(folder, join(folder, 'earlier.mjs'));
+    const current = bundle(root, join(folder, 'current.mjs'));
+    console.log(`CPU time of the working tree and of ${commit}, fastest of ${rounds} rounds`);
+    for (const name of Object.keys(userModels).filter((one) => one.includes(filter)))
+      if (!compare(name, earlier, current)) process.exitCode = 1;
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+function bundle(tree: string, outfile: string): string {
+  buildSync({
+    stdin: { contents: measuringProgram, resolveDir: root },
+    alias: { counterpoint: join(tree, 'src/index.ts') },
+    nodePaths: [join(root, 'node_modules')],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    banner: {
+      js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
+    },
+    outfile,
+  });
+  return outfile;
+}
+
+function compare(name: string, earlier: string, current: string): boolean {
+  let [before, now] = [measure(earlier, name), measure(current, name)];
+  const faster = (a: Measurement, b: Measurement) => (b.seconds < a.seconds ? b : a);
+  for (let round = 1; round < rounds && Number.isFinite(before.seconds + now.seconds); round++)
+    [before, now] = [faster(before, measure(earlier, name)), faster(now, measure(current, name))];
+  const ratio = now.seconds / before.seconds;
+  const isSame = now.summary === before.summary;
+  const summary = isSame ? now.summary : `${now.summary}, but earlier: ${before.summary}`;
+  const times = `${now.seconds.toFixed(3)} s against ${before.seconds.toFixed(3)} s`;
+  const verdict = ratio <= maxRatio ? '' : ` (SLOWER than ${maxRatio} times)`;
+  console.log(`${name.padEnd(36)} ratio ${ratio.toFixed(2)}${verdict}  ${times}  ${summary}`);
+  return isSame && ratio <= maxRatio;
+}
+
+function measure(program: string, name: string): Measurement {
+  const { status, signal, stdout, stderr } = spawnSync(process.execPath, [program, name], {
+    encoding: 'utf8',
+    timeout: timeoutMs,
+  });
+  if (signal !== null) return { summary: 'no result', seconds: Number.POSITIVE_INFINITY };
+  if (status !== 0) throw new Error(`"${name}" failed:\n${stderr}`);
+  return JSON.parse(stdout) as Measurement;
+}
