@@ -12,7 +12,7 @@ import type { StatePath } from './counterexample.ts';
 import { type Growth, growthAlong } from './growth.ts';
 import type { LostContext } from './lost-contexts.ts';
 import type { Order, Store } from './rows/packed-rows.ts';
-import type { Keeping } from './search/going-on.ts';
+import type { Keeping } from './search/checkpoint.ts';
 import type { Witness } from './search/paths.ts';
 import type { Progress, SearchResult } from './search/search.ts';
 import type { WhyUnknown } from './search/verdicts.ts';
@@ -60,6 +60,12 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    */
   readonly symmetry?: boolean;
   /**
+   * Distinguish states that differ only in the order of keys in an object, in the sign of zero or in object identity. A
+   * record with n keys can multiply the states by n!. By default such states are merged, and the check switches to exact
+   * key order if it finds that they behave differently; see {@link CheckResult.keyOrder}.
+   */
+  readonly exactKeyOrder?: boolean;
+  /**
    * What is kept of a visited state: `exact`, all of it, or `fingerprints`, 64 bits that two states may
    * share, in which case one of them is left out; {@link CheckResult.omission} has the odds. Default exact.
    */
@@ -96,6 +102,7 @@ export const checkOptionFields: FieldsOf<CheckOptions> = {
   counterexamples: true,
   reduce: true,
   symmetry: true,
+  exactKeyOrder: true,
   store: true,
   order: true,
   threads: true,
@@ -141,6 +148,13 @@ export interface CheckResult {
   /** The sets of nodes up to whose exchanges states were counted; only where that was asked for. */
   readonly symmetry?: readonly (readonly string[])[];
   readonly properties: readonly CheckedProperty[];
+  /**
+   * `exact`: states that differ only in key order or object identity were distinguished. `sampled`: they were merged, and
+   * only a sample was shown to behave alike. Absent if all merged states were shown to behave alike.
+   */
+  readonly keyOrder?: 'exact' | 'sampled';
+  /** What the verdict takes for granted beyond its scope, timing and fairness. Absent if nothing. */
+  readonly assumptions?: readonly string[];
   /** Of fingerprints: the odds that some state was taken for another and so left out, about n²/2⁶⁵. */
   readonly omission?: number;
   /** In which order states were expanded: only breadth-first are counterexamples shortest. */
@@ -210,6 +224,13 @@ export function summary<L>(result: SearchResult<L>) {
   let verdict: Verdict = 'holds';
   for (const property of result.verdicts) verdict = worse(verdict, property.verdict);
   if (!result.complete) verdict = worse(verdict, 'unknown');
-  const { complete, distinct, generated, depth, levels, outside, bounds } = result;
-  return { verdict, complete, distinct, generated, depth, levels, outside, bounds };
+  const { complete, distinct, generated, depth, levels, outside, bounds, keyOrder } = result;
+  const counts = { verdict, complete, distinct, generated, depth, levels, outside, bounds };
+  if (keyOrder === 'exact') return { ...counts, keyOrder };
+  // An unfinished search claims only what its replayed counterexamples show.
+  if (keyOrder === undefined || !complete) return counts;
+  return { ...counts, keyOrder, assumptions: [keyOrderAssumption] };
 }
+
+const keyOrderAssumption =
+  'the model does not depend on the order of keys in an object, or on object identity (sampled, not proved)';

@@ -16,22 +16,21 @@ import {
   withCounterexamples,
 } from './check-contract.ts';
 import { statePath } from './counterexample.ts';
-import { cannotBeKept } from './keeping.ts';
 import { wantedOf } from './question.ts';
+import { cannotBeSaved } from './saved-check.ts';
 import { labelClasses, progressClass } from './search/fairness.ts';
 import { search } from './search/search.ts';
 import { labelShape } from './search/shapes.ts';
+import { withRestarts } from './search-mode.ts';
 import { keyedSpace } from './states/keyed-space.ts';
-import { tellingApart } from './states/lookalikes.ts';
 import { KeyedSymmetry } from './symmetry/keyed-symmetry.ts';
 import { type SymmetricSets, symmetricSets } from './symmetry/symmetric-sets.ts';
 
-/** The answer, with equal data told apart if something depends on what it differs in. */
 export function checkTransitionSystem(
   system: AnyTransitionSystem,
   options: LegalOptions,
 ): CheckResult {
-  return tellingApart(system.name, options, () => checked(system, options));
+  return withRestarts(system.name, options, () => checked(system, options));
 }
 
 function checked(declared: AnyTransitionSystem, options: LegalOptions): CheckResult {
@@ -57,12 +56,12 @@ function checked(declared: AnyTransitionSystem, options: LegalOptions): CheckRes
     throw new UserMistake(
       `"${system.name}" is a transition system, whose states are kept as their canonical text; leave out the fingerprints`,
     );
-  if (options.keeping !== undefined) throw cannotBeKept(`"${system.name}" is an abstract system`);
+  if (options.keeping !== undefined) throw cannotBeSaved(`"${system.name}" is an abstract system`);
   const symmetry = options.symmetry === true ? symmetryOf(system, parameters, options) : undefined;
   const orbits = symmetry && new KeyedSymmetry(system, parameters, symmetry);
   const wanted = wantedOf(system.name, system.properties as readonly Property<unknown>[], options);
   const properties = wanted.map((property) => orbits?.property(property) ?? property);
-  const space = orbits?.space() ?? keyedSpace(system, parameters);
+  const space = orbits?.space() ?? keyedSpace({ ...system, properties: wanted }, parameters);
   const result = search(space, properties, {
     ...searchOptions(options, labelShape, ({ label }) => label),
     forbids: () => false,

@@ -1,7 +1,7 @@
 /** Counterexamples: shortest paths of the search, as run files or as lists of states. */
 
 import { UserMistake } from '../model/data/errors.ts';
-import { asUsual } from '../model/data/plain-data.ts';
+import { withSortedKeys } from '../model/data/plain-data.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
 import { sealRunFile } from '../model/relation/run-checksum.ts';
@@ -53,7 +53,7 @@ export function runFile(
   };
   const found = [...before, ...path.flat()];
   const decisions = reduced ? withoutNeedlessCopies(found, before.length, walk) : found;
-  const last = asUsual(() => walk(decisions));
+  const last = withSortedKeys(() => walk(decisions));
   const file: RunFile = {
     header: {
       counterpoint: 'run',
@@ -72,7 +72,7 @@ export function runFile(
     },
     decisions:
       tickMs === undefined ? decisions.map((decision) => ({ decision })) : timed(path, tickMs),
-    footer: { state: asUsual(() => stateDigest(instance, last)) },
+    footer: { state: withSortedKeys(() => stateDigest(instance, last)) },
   };
   // The path to a reachable property is a witness that it holds.
   const isWitness = instance.properties.some(

@@ -33,7 +33,10 @@ interface Measurement {
 export function regressions(commit = defaultCommit, filter = ''): void {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-bench-'));
   try {
-    const sources = execFileSync('git', ['archive', commit, 'src'], { cwd: root, maxBuffer: 2 ** 30 });
+    const sources = execFileSync('git', ['archive', commit, 'src'], {
+      cwd: root,
+      maxBuffer: 2 ** 30,
+    });
     execFileSync('tar', ['-x', '-C', folder], { input: sources });
     const earlier = bundle(folder, join(folder, 'earlier.mjs'));
     const current = bundle(root, join(folder, 'current.mjs'));

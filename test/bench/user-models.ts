@@ -2,7 +2,14 @@
  * Models written the way users write them: records, arrays and growing logs, as transition systems and as XState
  * machines. They use only what every release exports, so `regressions.ts` can run them against any commit.
  */
-import { check, defineProcess, defineSystem, defineTransitionSystem, run, send } from 'counterpoint';
+import {
+  check,
+  defineProcess,
+  defineSystem,
+  defineTransitionSystem,
+  run,
+  send,
+} from 'counterpoint';
 import { assign, createMachine, emit } from 'xstate';
 
 const names = (prefix: string, count: number): string[] =>
@@ -90,7 +97,9 @@ const workersInArray = defineTransitionSystem({
       label: `worker ${index}`,
       state: workers.with(index, { phase: (phase + 1) % 4 }),
     })),
-  properties: ({ invariant }) => [invariant('phases', (all) => all.every(({ phase }) => phase < 4))],
+  properties: ({ invariant }) => [
+    invariant('phases', (all) => all.every(({ phase }) => phase < 4)),
+  ],
 });
 
 const growingLog = defineTransitionSystem({
@@ -122,7 +131,10 @@ function collecting<T extends object>(count: number, initial: T, add: (all: T, f
         on: {
           VOTE: { actions: assign({ all: ({ context, event }) => add(context.all, event.from) }) },
         },
-        always: { guard: ({ context }) => Object.keys(context.all).length === count, target: 'full' },
+        always: {
+          guard: ({ context }) => Object.keys(context.all).length === count,
+          target: 'full',
+        },
       },
       full: {},
     },
@@ -131,12 +143,14 @@ function collecting<T extends object>(count: number, initial: T, add: (all: T, f
     name: 'collecting',
     nodes: () => ({
       collector: defineProcess({ machine: collector }),
-      ...Object.fromEntries(names('s', count).map((id) => [id, defineProcess({ machine: sender })])),
+      ...Object.fromEntries(
+        names('s', count).map((id) => [id, defineProcess({ machine: sender })]),
+      ),
     }),
     properties: ({ invariant }) => [
       invariant('no extra vote', ({ processes }) => {
-        const { context } = processes.collector;
-        return Object.values(context?.all ?? {}).length <= count;
+        const { collector: one } = processes;
+        return !one.up || Object.values(one.context.all).length <= count;
       }),
     ],
   });
@@ -168,8 +182,12 @@ function gossip(count: number) {
     nodes: () => Object.fromEntries(ids.map((id) => [id, defineProcess({ machine: replica(id) })])),
     properties: ({ invariant }) => [
       invariant('values are genuine', ({ all }) =>
-        all.every(({ context }) =>
-          Object.entries((context as { seen: object }).seen).every(([id, n]) => ids[n] === id),
+        all.every(
+          (one) =>
+            !one.up ||
+            Object.entries((one.context as { seen: object }).seen).every(
+              ([id, n]) => ids[n] === id,
+            ),
         ),
       ),
     ],
@@ -178,14 +196,14 @@ function gossip(count: number) {
 
 /** A client that sends `count` requests, one after the other, to a server that logs each. */
 function loggingServer(count: number) {
-  const request = emit(send('server', { type: 'REQUEST' }));
+  const request = send('server', { type: 'REQUEST' });
   const client = createMachine({
     context: { sent: 1 },
-    entry: request,
+    entry: emit(request),
     on: {
       RESPONSE: {
         guard: ({ context }) => context.sent < count,
-        actions: [assign({ sent: ({ context }) => context.sent + 1 }), request],
+        actions: [assign({ sent: ({ context }) => context.sent + 1 }), emit(request)],
       },
     },
   });
@@ -207,7 +225,10 @@ function loggingServer(count: number) {
       server: defineProcess({ machine: server }),
     }),
     properties: ({ invariant }) => [
-      invariant('logs once', ({ processes }) => (processes.server.context?.log.length ?? 0) <= count),
+      invariant(
+        'logs once',
+        ({ processes: { server: one } }) => !one.up || one.context.log.length <= count,
+      ),
     ],
   });
 }

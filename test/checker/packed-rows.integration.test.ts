@@ -1,11 +1,7 @@
 /** The set of packed rows against a plain set: growing, widening, new columns, and rows taken back. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { CoreRows } from '../../src/checker/core/core-rows.ts';
-import { type Core, startCore } from '../../src/checker/core/instance.ts';
 import { PackedRows, type Store } from '../../src/checker/rows/packed-rows.ts';
-import type { Rows } from '../../src/checker/rows/rows.ts';
-import { silentHost } from './two-searches.ts';
 
 /** A state as its columns; a column that came later is zero in what came before. */
 const keyOf = (values: readonly number[]): string => values.join().replace(/(,0)+$/, '');
@@ -98,39 +94,4 @@ test('exact rows are read back as they were written', () => {
     ),
     { seed: 9, numRuns: 60 },
   );
-});
-
-/** Rows in the memory of the core, which asks for nothing but room. */
-function coreRows(columns: number): Rows {
-  let rows: CoreRows | undefined;
-  const host = { ...silentHost, grown: () => rows?.renew(), widen: () => rows?.widen() };
-  const core = startCore(host) as Core;
-  rows = new CoreRows(core, columns, columns, () => {});
-  return rows;
-}
-
-test.each<[string, (columns: number) => Rows]>([
-  ['rows in JavaScript', (columns) => new PackedRows(columns)],
-  ['rows of the core', coreRows],
-])('%s: the next row with a marked value', (_, make) => {
-  const rows = make(3);
-  // Column 2 is zero in all rows.
-  for (let row = 0; row < 40_000; row++) {
-    rows.reset();
-    rows.set(0, row);
-    rows.set(1, Math.imul(row, 40_503) >>> 21);
-    rows.add();
-  }
-  const marked = (...values: number[]) =>
-    Uint8Array.from({ length: 40_000 }, (_, value) => +values.includes(value));
-  fc.assert(
-    fc.property(fc.nat(1), fc.nat(2047), fc.nat(39_999), (column, value, from) => {
-      let first = from;
-      while (first < rows.size && rows.value(first, column) !== value) first++;
-      expect(rows.nextWith(column, marked(value), from)).toBe(first);
-    }),
-    { seed: 10, numRuns: 100 },
-  );
-  expect(rows.nextWith(2, marked(0), 7)).toBe(7);
-  expect(rows.nextWith(2, marked(1), 7)).toBe(40_000);
 });

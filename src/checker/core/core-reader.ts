@@ -39,8 +39,6 @@ export interface ReaderOptions {
   readonly team: Team | undefined;
   readonly questions: Questions;
   readonly view: (index: number) => Cursor;
-  /** Called between states. */
-  readonly between: () => void;
 }
 
 export class CoreReader
@@ -70,19 +68,16 @@ export class CoreReader
   }
 
   advance(from: number, to: number, most: number): number {
-    const { core, tables, team, between } = this.#options;
+    const { core, tables, team } = this.#options;
     core.tellAll(0);
     tables.addLinks();
     this.#watch();
     const [end, places] = team?.at(from, core.needsAll()) ?? [to, 0];
-    let next: number;
     try {
-      next = this.#advance(from, Math.min(to, end), most, places);
+      return this.#advance(from, Math.min(to, end), most, places);
     } finally {
       this.takeLog();
     }
-    between();
-    return next;
   }
 
   /** States that ask something while others wait are expanded again, once those are settled. */

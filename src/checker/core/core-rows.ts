@@ -18,8 +18,6 @@ const mostMore = 3;
 /** The core compares values with their sign. */
 const largestMask = 0x7fff_ffff;
 
-type Place = [word: number, shift: number, mask: number];
-
 export class CoreRows implements Rows {
   readonly #core: Core;
   readonly #chunks: number;
@@ -103,19 +101,6 @@ export class CoreRows implements Rows {
     // A column that has been zero in every row has no place yet.
     if (column >= layout.columns) return 0;
     return layout.read(this.memory, this.#at(index), column);
-  }
-
-  nextWith(column: number, marks: Uint8Array, from: number): number {
-    const { words, word, shift, mask, columns } = this.#layout;
-    const { memory, size } = this;
-    if (column >= columns) return marks[0] ? from : size;
-    const [place, bits, most] = [word, shift, mask].map((of) => of[column] as number) as Place;
-    for (let next = from; next < size; ) {
-      const end = Math.min((next | within) + 1, size);
-      for (let at = this.#at(next) + place; next < end; next++, at += words)
-        if (marks[((memory[at] as number) >>> bits) & most]) return next;
-    }
-    return size;
   }
 
   #at(index: number): number {

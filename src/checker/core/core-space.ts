@@ -99,7 +99,6 @@ class CoreSpace extends SystemSpace {
   override expand(index: number, visit: Visit<Decisions>): void {
     const [, places] = this.#team?.at(index, 1) ?? [0, 0];
     this.#expand(index, places, visit);
-    this.moves.compareLookalikes();
   }
 
   #expand(index: number, places: number, visit: Visit<Decisions>): void {
@@ -137,7 +136,7 @@ class CoreSpace extends SystemSpace {
    * Writes the states, and which of them asked something. All numbers follow from these: whoever expands them again, in their
    * order, asks the same.
    */
-  keep(to: Sink): void {
+  save(to: Sink): void {
     const { sawMessages } = this.questions;
     writeData(to, { sawMessages, machines: this.#digestOf(this.#askers) });
     this.#askers.writeTo(to);
@@ -152,7 +151,7 @@ class CoreSpace extends SystemSpace {
     return digest.hex();
   }
 
-  goOn(from: Source, parents: Integers, visit: Visit<Decisions>): void {
+  resume(from: Source, parents: Integers, visit: Visit<Decisions>): void {
     const { sawMessages, machines } = readData(from) as {
       readonly sawMessages: boolean;
       readonly machines: string;
@@ -174,7 +173,6 @@ class CoreSpace extends SystemSpace {
       this.#expand(asker, 0, visit);
     }
     readTo(parents.length);
-    this.moves.compareLookalikes();
     if (this.size !== parents.length || this.#digestOf(askers) !== machines) throw new HasChanged();
     this.questions.sawMessages = sawMessages;
   }
@@ -184,7 +182,6 @@ class CoreSpace extends SystemSpace {
       ...{ core: this.#core, rows: this.#rows, tables: this.tables, team: this.#team },
       questions: this.questions,
       view: (index) => this.view(index),
-      between: () => this.moves.compareLookalikes(),
     });
     return this.#reader;
   }

@@ -6,11 +6,10 @@
 
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
-import { StateView } from '../../model/relation/state-view.ts';
 import { keepsDelivered } from '../../model/system/network.ts';
 import type { FullScope } from '../../model/system/scope.ts';
 import { type FaultCount, faultNames } from '../../model/system/state.ts';
-import { type Decisions, outsideOf } from '../search/space.ts';
+import type { Decisions } from '../search/space.ts';
 import type { Columns, Link } from '../states/columns.ts';
 import { Losses } from '../states/losses.ts';
 import { type ActingMove, kept, type Move } from '../states/move.ts';
@@ -163,9 +162,7 @@ export class StepTables implements Pick<Host, 'ask' | 'columnOf' | 'timeouts' | 
   }
 
   outside(index: number): number {
-    const state = this.#columns.state(this.#rows.values(index));
-    const { instance } = this.#columns;
-    return outsideOf(instance.system, new StateView(instance, state)) ?? 0;
+    return this.#columns.outside(this.#rows.values(index)) ?? 0;
   }
 
   /** Gives the core a function; returns its number. Each value is asked for once. */

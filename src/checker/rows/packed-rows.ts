@@ -172,12 +172,6 @@ export class PackedRows implements Rows {
     return this.#layout.read(words, from, column);
   }
 
-  nextWith(column: number, marks: Uint8Array, from: number): number {
-    let index = from;
-    while (index < this.size && !marks[this.value(index, column)]) index++;
-    return index;
-  }
-
   #wordsOf(index: number): Int32Array {
     if (index === this.#loaded) return this.#base;
     if (index === this.#added) return this.#draft;

@@ -12,8 +12,6 @@ export interface Rows {
   unpack(index: number, values: Int32Array): void;
   values(index: number): Int32Array;
   value(index: number, column: number): number;
-  /** The first row from that one on whose column holds a value with a mark, or the number of rows. */
-  nextWith(column: number, marks: Uint8Array, from: number): number;
   add(): number;
   removeLast(): void;
   reserve(column: number, value: number): void;

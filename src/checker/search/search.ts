@@ -3,14 +3,15 @@
  * paths are shortest by construction.
  */
 import { UserMistake } from '../../model/data/errors.ts';
+import { hasExactKeys } from '../../model/data/plain-data.ts';
 import { reachedBy } from '../../model/data/thrown.ts';
 import type { AlwaysPossible, Property } from '../../model/system/property.ts';
 import type { Integers } from '../rows/integers.ts';
 import type { Order } from '../rows/packed-rows.ts';
+import { resumeSearch, type SearchCheckpoint, saveSearch } from './checkpoint.ts';
 import type { FairnessClasses } from './fairness.ts';
 import { Findings } from './findings.ts';
 import { frontierOf, Queue } from './frontier.ts';
-import { goOn, type KeptSearch, keepSearch } from './going-on.ts';
 import { type DistinctOptions, judgeOf } from './judge.ts';
 import { breathe, paced } from './pace.ts';
 import { pathsIn } from './paths.ts';
@@ -50,7 +51,7 @@ export interface SearchOptions<L, V> {
    */
   readonly owed?: ((property: string) => boolean) | undefined;
   /** Where the search is kept if it ends early, and what it goes on from. */
-  readonly keeping?: KeptSearch | undefined;
+  readonly checkpoint?: SearchCheckpoint | undefined;
   /** A step in words, for the way to a state in which something of the user's throws. */
   readonly stepInWords: (label: L) => string;
 }
@@ -69,6 +70,8 @@ export interface SearchResult<L> {
   readonly bounds: readonly ('constraint' | 'boundary')[];
   /** If the search ended early: a sample of the states on the path to the one found last. */
   readonly trail: readonly number[];
+  /** How states that differ only in their representation were treated; undefined if merging them was proved sound. */
+  readonly keyOrder: 'exact' | 'sampled' | undefined;
   /** With the path to where a property is violated or shown reachable. */
   readonly verdicts: readonly Judged<L>[];
 }
@@ -82,7 +85,7 @@ export function search<L, V>(
   properties: readonly Property<V>[],
   options: SearchOptions<L, V>,
 ): SearchResult<L> {
-  const { fairness, pulse, stopAtViolation, maxStates, keeping } = options;
+  const { fairness, pulse, stopAtViolation, maxStates, checkpoint } = options;
   const judge = judgeOf(space, properties, options.distinct);
   const { possible, temporal } = judge;
   const hasForbidden = possible.some(({ without }) => without !== undefined);
@@ -178,8 +181,8 @@ export function search<L, V>(
     if (target >= 0 && hasForbidden) forbidden(possible, label, options);
   };
   const explore = (): boolean => {
-    if (keeping?.from === undefined) begin();
-    else frontier = goOn(parts, keeping.from, revisit);
+    if (checkpoint?.from === undefined) begin();
+    else frontier = resumeSearch(parts, checkpoint.from, revisit);
     if (judge.isBrief && frontier instanceof Queue) reader = space.reader?.(asked);
     while (frontier.queued > 0) {
       if (isSpent || isOver() || space.size > maxStates) return false;
@@ -201,26 +204,41 @@ export function search<L, V>(
   const paths = pathsIn(space, parents);
   // Where the system cannot even start there is no state yet.
   const stepsTo = (state: number) => (parents.length === 0 ? [] : paths.path(state).path);
-  let complete: boolean;
+  let explored: boolean | undefined;
   try {
-    complete = paced(keeping === undefined ? mayGoOn : goesOn, explore) === true;
+    explored = paced(checkpoint === undefined ? mayGoOn : goesOn, explore);
   } catch (error) {
     const subject = reader?.subject ?? at;
     throw reachedBy(error, () => wayInWords(stepsTo(subject).map(options.stepInWords)));
   }
+  const audit = (): boolean => {
+    space.audit(findings.generated);
+    return true;
+  };
+  const { representations } = space;
+  // A search that stops at a violation claims nothing but its counterexample, and that is replayed.
+  const needsAudit =
+    representations.hasAlternatives &&
+    options.isFutile?.() !== true &&
+    (explored === true || (explored === false && !isSpent && !isOver()));
+  const isAudited = needsAudit && paced(mayGoOn, audit) === true;
+  if (needsAudit && !isAudited) isSpent = true;
+  const complete = explored === true && isAudited === needsAudit;
+  const isProved = !representations.hasAlternatives || (isAudited && representations.isExhaustive);
+  const keyOrder = hasExactKeys() ? 'exact' : isProved ? undefined : 'sampled';
   const found = { space, judge, parents, paths, steps, cut, complete, mayGoOn };
   const verdicts = verdictsOn(found, properties, options);
   // Time may run out after the last state, too.
   const isUnfinished = !complete || verdicts.some(({ reason }) => reason === 'unfinished');
   if (isUnfinished && !isOver() && frontier instanceof Queue) {
-    const to = keeping?.to(complete || isSpent ? 'pulse' : 'states');
-    if (to !== undefined) keepSearch(parts, frontier, to);
+    const to = checkpoint?.to(complete || isSpent ? 'pulse' : 'states');
+    if (to !== undefined) saveSearch(parts, frontier, to);
   }
   const { depth, levels } = frontier;
   const { generated, outside, bounds } = findings;
   const counts = { distinct: space.size, generated, depth, levels, outside };
   const trail = complete ? [] : trailOf(parents);
-  return { complete, ...counts, bounds: [...bounds], trail, verdicts };
+  return { complete, ...counts, bounds: [...bounds], trail, keyOrder, verdicts };
 }
 
 function forbidden<L, V>(

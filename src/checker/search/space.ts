@@ -1,5 +1,6 @@
 /** A state space as the search sees it: indexed states, each expanded once. */
 import type { Decision } from '../../model/relation/decision.ts';
+import type { Audit } from '../representations/audit.ts';
 import type { Integers } from '../rows/integers.ts';
 import type { Sink, Source } from '../rows/stored-words.ts';
 
@@ -41,18 +42,22 @@ export interface Space<L, V> {
   expand(index: number, visit: Visit<L>): void;
   /** The same after the search, when all states within the bounds are known. Absent where states are not kept. */
   readonly again?: ((index: number, visit: Visit<L>) => void) | undefined;
+  /** The alternative representations of equal data that the space has merged. */
+  readonly representations: Pick<Audit, 'hasAlternatives' | 'isExhaustive'>;
+  /** Tests those after a search of that many steps. Throws `RepresentationMatters` if one behaves differently. */
+  audit(generated: number): void;
   /** A quicker way through the states in their order, which tells only of what may be news. Absent where there is none. */
   reader?(asked: Asked<L, V>): Reader;
   /** Writes the states, so that another space of the same system can go on. Absent where that cannot be done. */
-  keep?(to: Sink): void;
+  save?(to: Sink): void;
   /**
    * Reads the states, in place of {@link begin}. `parents` has where each was found. Tells of the first step of each label
    * again, in their order.
    */
-  goOn?(from: Source, parents: Integers, visit: Visit<L>): void;
+  resume?(from: Source, parents: Integers, visit: Visit<L>): void;
   /**
-   * Where states are counted up to exchanges: what predicates see of the state that the step being told of
-   * really led to. Elsewhere that is the view of its target.
+   * The state that the current step really led to, where its target stands for several: under symmetry reduction, or
+   * with another key order.
    */
   reached?(): V | undefined;
   /** What predicates see of a state; a space may know only the one being expanded and the one reached. */
@@ -129,18 +134,4 @@ export interface Reader {
 export interface Walk<L> {
   readonly path: readonly L[];
   readonly from: number;
-}
-
-/** {@link Space.labels} for a space that can expand any state again. */
-export function labelsAlong<L, V>(space: Space<L, V>, states: readonly number[]): readonly L[] {
-  return states.slice(1).map((target, position) => {
-    const source = states[position] as number;
-    let found: { readonly label: L } | undefined;
-    space.expand(source, (reached, _isNew, label) => {
-      if (reached === target) found ??= { label };
-    });
-    if (found === undefined)
-      throw new Error(`invariant broken: no step leads from ${source} to ${target}`);
-    return found.label;
-  });
 }

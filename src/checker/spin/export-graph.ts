@@ -8,18 +8,18 @@ import { type GraphAssertion, graphModel } from './promela-graph.ts';
 import {
   assertionName,
   type ExportedProperty,
+  type ExportOptions,
   exportedProperties,
   headingOf,
   meaningOf,
   modelOf,
   type PromelaModel,
-  type PromelaOptions,
   searched,
 } from './promela-model.ts';
 
 export function exportGraph(
   declared: AnyTransitionSystem,
-  options: PromelaOptions,
+  options: ExportOptions,
 ): PromelaModel | undefined {
   const system = searchable(declared);
   const parameters = parameterValues(

@@ -12,8 +12,10 @@ import { describeScope } from '../../model/system/scope.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { AnyTransitionSystem } from '../../model/system/transition-system.ts';
 import type { View } from '../../model/system/view.ts';
+import { check } from '../check.ts';
 import { checkOptionFields } from '../check-contract.ts';
 import { questionOf } from '../question.ts';
+import { withRestarts } from '../search-mode.ts';
 import { DecisionTree } from '../states/answers.ts';
 import type { Cursor } from '../states/questions.ts';
 import { SystemSpace } from '../states/system-space.ts';
@@ -23,6 +25,7 @@ import type { Assertion } from './promela-layout.ts';
 import {
   assertionName,
   type ExportedProperty,
+  type ExportOptions,
   exportedProperties,
   headingOf,
   meaningOf,
@@ -49,12 +52,16 @@ export function exportPromela(
 ): PromelaModel | undefined {
   // Callers pass the options of the check that Spin is to confirm.
   validateOptions('exportPromela', options, checkOptionFields);
-  return system.kind === 'transition-system'
-    ? exportGraph(system, options)
-    : exportSystem(system, options);
+  const needsExactKeys = (): boolean =>
+    options.exactKeyOrder === undefined &&
+    check(system, { ...options, reduce: false, stopAtViolation: false }).keyOrder === 'exact';
+  const full = { ...options, needsExactKeys };
+  return withRestarts(system.name, options, () =>
+    system.kind === 'transition-system' ? exportGraph(system, full) : exportSystem(system, full),
+  );
 }
 
-function exportSystem(system: AnySystem, options: PromelaOptions): PromelaModel | undefined {
+function exportSystem(system: AnySystem, options: ExportOptions): PromelaModel | undefined {
   const { instance, scope, timing, asked } = questionOf(system, options);
   if (timing === 'timed')
     throw new UserMistake(

@@ -23,6 +23,7 @@ export function withMessages(columns: Columns, values: Int32Array): Cursor {
       if (column === inFlight) return view.inFlight.length;
       return envelopes.indexOf(view.inFlight[inFlight - 1 - column] as (typeof envelopes)[number]);
     },
+    row: () => values,
     get history() {
       return view.history;
     },

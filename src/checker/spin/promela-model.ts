@@ -1,6 +1,7 @@
 /** What the models of both kinds of systems have in common: what is asked, what is promised, the heading. */
 import type { Property, Timing } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
+import { RepresentationMatters } from '../representations/audit.ts';
 import type { Progress } from '../search/search.ts';
 import type { Space } from '../search/space.ts';
 import { comments, identifier } from './promela-text.ts';
@@ -9,10 +10,17 @@ export interface PromelaOptions {
   readonly parameters?: Readonly<Record<string, unknown>>;
   readonly timing?: Timing;
   readonly scope?: Readonly<Record<string, unknown>>;
+  /** As in `check`. By default key order is exact if `check` finds that the model depends on it. */
+  readonly exactKeyOrder?: boolean;
   /** Budget: distinct states at most. Default 5,000,000. */
   readonly maxStates?: number;
   /** Called often; returning false ends the export as a spent budget does. */
   readonly pulse?: (progress: Progress) => boolean;
+}
+
+export interface ExportOptions extends PromelaOptions {
+  /** Called if states were merged that differ in key order. Spin would otherwise confirm the same wrong merge. */
+  readonly needsExactKeys: () => boolean;
 }
 
 type ExportedKind = 'invariant' | 'reachable' | 'linearizable';
@@ -49,7 +57,7 @@ interface Hooks<L> {
 /** Visits and expands every state; false when the budget was spent before. */
 export function searched<L, V>(
   space: Space<L, V>,
-  { maxStates = 5_000_000, pulse }: PromelaOptions,
+  { maxStates = 5_000_000, pulse, needsExactKeys }: ExportOptions,
   visit: (index: number) => void,
   hooks: Hooks<L> = {},
 ): boolean {
@@ -73,6 +81,7 @@ export function searched<L, V>(
       hooks.step?.(current, target, label);
     });
   }
+  if (space.representations.hasAlternatives && needsExactKeys()) throw new RepresentationMatters();
   return true;
 }
 

@@ -3,7 +3,7 @@
 import { type FaultCount, faultNames } from '../../model/system/state.ts';
 import type { Inner } from '../states/answers.ts';
 import type { Columns } from '../states/columns.ts';
-import type { Question } from '../states/questions.ts';
+import type { Question } from '../states/question.ts';
 import { inFlight } from './part-questions.ts';
 import { type Row, table } from './promela-text.ts';
 

@@ -8,7 +8,9 @@ import { answersTwice } from '../../model/machine/repeated-calls.ts';
 import { withPredicates } from '../../model/system/predicates.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
-import type { Cursor, Question, Questions } from './questions.ts';
+import { Evaluations } from './evaluations.ts';
+import type { Question } from './question.ts';
+import type { Cursor, Questions } from './questions.ts';
 
 /** The predicate over one state, or over the two of a step. */
 type Predicate = (before: View, after: View) => boolean;
@@ -71,10 +73,14 @@ export class DecisionTree {
   /** Why there is no tree: the predicate reads too much, or differs between equal states. */
   reason: string | undefined;
 
-  constructor(what: string, predicate: Predicate, questions: Questions) {
+  readonly evaluations: Evaluations;
+
+  constructor(what: string, predicate: Predicate, questions: Questions, isOfSteps = false) {
     this.#what = what;
     this.#predicate = predicate;
     this.#questions = questions;
+    this.evaluations = new Evaluations(predicate, isOfSteps);
+    questions.register(this.evaluations);
   }
 
   /** Where the questions begin, or the answer to all of them; undefined where nothing is known or can be. */
@@ -131,7 +137,15 @@ export class DecisionTree {
     const later = before === after ? earlier : after.view(isKnown);
     const answer = this.#predicate(earlier, later);
     if (earlier.lookedAtMessages || later.lookedAtMessages) this.#questions.sawMessages = true;
+    if (!isKnown) this.#record(before, after, undefined, answer);
     return answer;
+  }
+
+  #record(before: Cursor, after: Cursor, reads: Question[] | undefined, result: boolean): void {
+    this.evaluations.offer(() => {
+      const row = before.row();
+      return { before: row, after: before === after ? row : after.row(), reads, result };
+    });
   }
 
   #learn(before: Cursor, after: Cursor): boolean {
@@ -153,8 +167,10 @@ export class DecisionTree {
     if (this.reason !== undefined) return answer;
     this.#missed++;
     const isUseless = this.#asked > trial && this.#missed > this.#asked / 2;
-    if (path.has(undefined) || isUseless || !this.#insert([...path], before, after, answer))
+    const reads = [...path];
+    if (path.has(undefined) || isUseless || !this.#insert(reads, before, after, answer))
       return this.#giveUp('it asks about too much', this.#evaluate(before, after));
+    this.#record(before, after, reads as Question[], answer);
     return answer;
   }
 
@@ -219,7 +235,7 @@ export function rememberingSteps(
   allows: (before: View, after: View) => boolean,
   what = 'the predicate',
 ): (before: Cursor, after: Cursor) => boolean {
-  const tree = new DecisionTree(what, allows, questions);
+  const tree = new DecisionTree(what, allows, questions, true);
   const answer = (before: Cursor, after: Cursor): boolean => tree.answer(before, after);
   trees.set(answer, tree);
   return answer;

@@ -4,12 +4,16 @@
  */
 
 import type { NodeState, RoutedEnvelope } from '../../model/node/node.ts';
+import { StateView } from '../../model/relation/state-view.ts';
+import type { ClientHistory } from '../../model/system/client-history.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { emptyFlight, type Flight, laneOf } from '../../model/system/network.ts';
 import type { FullScope } from '../../model/system/scope.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Rows } from '../rows/rows.ts';
+import { outsideOf } from '../search/space.ts';
 import { CutSets } from './cut-sets.ts';
+import { Evaluations } from './evaluations.ts';
 import { FaultCounts } from './fault-counts.ts';
 import { LinkContents } from './links.ts';
 import type { Moves } from './moves.ts';
@@ -49,6 +53,9 @@ export class Columns {
   readonly links: Link[] = [];
   readonly cuts: CutSets;
   readonly times: Times | undefined;
+  /** For each predicate on these columns, the states on which it was evaluated. */
+  readonly evaluations: Evaluations[] = [];
+  readonly #bounds: Evaluations;
   readonly #rows: Rows;
   readonly #copies: number;
   readonly #linkAt: (Link | undefined)[];
@@ -79,6 +86,16 @@ export class Columns {
     this.#copies = scope.copies;
     this.#linkAt = new Array(nodes * nodes);
     this.#emptyFlight = emptyFlight(nodes);
+    this.#bounds = new Evaluations((view) => outsideOf(instance.system, view), false);
+    this.evaluations.push(this.#bounds);
+  }
+
+  /** The bound of the system that a state violates, as a negative target; undefined if it violates none. */
+  outside(row: Int32Array): number | undefined {
+    const view = new StateView(this.instance, this.state(row));
+    const result = outsideOf(this.instance.system, view);
+    this.#bounds.offer(() => ({ before: row, after: row, reads: undefined, result }));
+    return result;
   }
 
   /** The link of an envelope. */
@@ -105,46 +122,79 @@ export class Columns {
   }
 
   /** The state with these values, for the relation. It refers to `values`, which must not change. */
-  state(values: Int32Array): State {
-    const columns = this;
-    const nodes: NodeState[] = [];
-    for (let node = 0; node < this.instance.nodes.length; node++)
-      nodes.push(this.moves.node(node, values[node] as number));
-    const observed = this.moves.observedStates.observations[values[this.observed] as number];
-    const cuts = this.cuts.links(values[this.cut] as number);
+  state(values: ArrayLike<number>, parts = this.#partsOf(values)): State {
+    const { envelopes, observedStates } = this.moves;
     const last = this.delivered === undefined ? 0 : (values[this.delivered] ?? 0);
-    const delivered = last === 0 ? undefined : this.moves.envelopes[last - 1];
-    const history =
-      this.history === undefined
-        ? undefined
-        : this.moves.observedStates.histories[values[this.history] as number];
-    return {
-      nodes,
-      cuts,
-      observed,
-      ...(delivered === undefined ? {} : { delivered }),
-      ...(history === undefined ? {} : { history }),
-      faults: this.digits.count(values[this.faults] as number),
-      // Computed on first use, because few predicates read messages.
-      get flight() {
-        return columns.#flight(values);
-      },
-    };
+    const state = new RowState(
+      parts,
+      this.cuts.links(values[this.cut] as number),
+      this.digits.count(values[this.faults] as number),
+      () => this.#flight(values, parts.envelopes),
+    );
+    if (last !== 0) state.delivered = envelopes[last - 1] as RoutedEnvelope;
+    if (this.history !== undefined)
+      state.history = observedStates.histories[values[this.history] as number] as ClientHistory;
+    return state;
   }
 
-  #flight(values: Int32Array): Flight {
-    const { envelopes } = this.moves;
+  #partsOf(values: ArrayLike<number>): Parts {
+    const { moves, instance } = this;
+    const nodes = instance.nodes.map(({ index }) => moves.node(index, values[index] as number));
+    const observed = moves.observedStates.observations[values[this.observed] as number];
+    return { nodes, observed, envelopes: moves.envelopes };
+  }
+
+  /** The numbers of the envelopes in flight. */
+  inFlight(values: ArrayLike<number>): readonly number[] {
+    return this.links.flatMap((link) => envelopesOn(link, values));
+  }
+
+  #flight(values: ArrayLike<number>, envelopes: Parts['envelopes']): Flight {
     const flight = [...this.#emptyFlight];
-    for (const { lane, target, column, contents } of this.links) {
-      // Links that became known later were empty in this state.
-      const content = contents.content(values[column] ?? 0);
-      if (content.length === 0) continue;
-      const before = flight[lane] as Flight[number];
-      const sent = content.map(
-        (message) => envelopes[contents.envelopeOf(message)] as RoutedEnvelope,
-      );
-      flight[lane] = before.with(target, sent);
+    for (const link of this.links) {
+      const sent = envelopesOn(link, values).map((id) => envelopes[id] as RoutedEnvelope);
+      if (sent.length > 0)
+        flight[link.lane] = (flight[link.lane] as Flight[number]).with(link.target, sent);
     }
     return flight;
+  }
+}
+
+function envelopesOn({ column, contents }: Link, values: ArrayLike<number>): readonly number[] {
+  // A link that became known later was empty in this state.
+  return contents.content(values[column] ?? 0).map((message) => contents.envelopeOf(message));
+}
+
+/** The values that the numbers of a row stand for. */
+export interface Parts {
+  readonly nodes: readonly NodeState[];
+  readonly observed: unknown;
+  /** By number. */
+  readonly envelopes: readonly RoutedEnvelope[];
+}
+
+/**
+ * A state whose messages are listed on first use, because few predicates read them. A class, since an object literal with a
+ * getter takes ten times as long to create. Spreading it loses the messages: `SystemSpace.state` gives a plain one.
+ */
+class RowState implements State {
+  readonly nodes: readonly NodeState[];
+  readonly observed: unknown;
+  readonly cuts: State['cuts'];
+  readonly faults: State['faults'];
+  declare delivered?: RoutedEnvelope;
+  declare history?: ClientHistory;
+  readonly #flight: () => Flight;
+
+  constructor(parts: Parts, cuts: State['cuts'], faults: State['faults'], flight: () => Flight) {
+    this.nodes = parts.nodes;
+    this.observed = parts.observed;
+    this.cuts = cuts;
+    this.faults = faults;
+    this.#flight = flight;
+  }
+
+  get flight(): Flight {
+    return this.#flight();
   }
 }

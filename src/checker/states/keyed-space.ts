@@ -1,10 +1,13 @@
-/** The state space of a transition system. States are compared by their canonical text. */
-import { canonical, sharedWithin } from '../../model/data/plain-data.ts';
+/** The state space of a transition system. */
+import { frozen } from '../../model/data/plain-data.ts';
 import type { AnyTransitionSystem, Successor } from '../../model/system/transition-system.ts';
-import { labelsAlong, outsideBoundary, outsideConstraint, type Space } from '../search/space.ts';
-import { AlikeStates, type KnownState } from './alike-states.ts';
+import { abstractRepresentations, type StateTable } from '../representations/abstract-states.ts';
+import { Audit } from '../representations/audit.ts';
+import { outsideBoundary, outsideConstraint, type Space, type Visit } from '../search/space.ts';
+import { Steps } from '../search/steps.ts';
+import { DataIndex } from './data-index.ts';
 
-/** A space whose states are compared by their text. */
+/** A space whose states are plain data. */
 export interface KeyedSpace extends Space<Successor<unknown>, unknown> {
   /** The initial state at the start of a path. */
   start(from: number): unknown;
@@ -14,59 +17,104 @@ export function keyedSpace(
   system: AnyTransitionSystem,
   parameters: Readonly<Record<string, unknown>>,
 ): KeyedSpace {
-  const indices = new Map<string, number>();
-  const states: unknown[] = [];
-  const alike = new AlikeStates(system, parameters);
-  const keyOf = (state: unknown): string =>
-    canonical(state, `a state of "${system.name}"`) + sharedWithin(state);
-  const knownAs = (state: unknown): KnownState | undefined => {
-    const index = indices.get(keyOf(state));
-    return index === undefined ? undefined : [index, states[index]];
+  const index = new DataIndex(`a state of "${system.name}"`);
+  const states = index.values;
+  const outside = (state: unknown): number | undefined => {
+    if (system.boundary?.(state, parameters) === false) return outsideBoundary;
+    return system.constraint?.(state, parameters) === false ? outsideConstraint : undefined;
   };
-  const { constraint, boundary } = system;
-  const within = (state: unknown): boolean => constraint?.(state, parameters) ?? true;
-  const counted = (state: unknown): boolean => boundary?.(state, parameters) ?? true;
-  const add = (state: unknown): { readonly index: number; readonly isNew: boolean } => {
-    const key = keyOf(state);
-    const known = indices.get(key);
-    if (known !== undefined) {
-      alike.note([known, states[known]], state);
-      return { index: known, isNew: false };
+  /** The steps of the search, with which the audit compares those of other representations. */
+  const steps = new Steps({ forbidden: false, classes: false });
+  const labels: string[] = [];
+  const isExpanded: boolean[] = [];
+  const table: StateTable = {
+    state: (id) => states[id],
+    sizeOf: (id) => index.sizeOf(id),
+    steps(id) {
+      if (isExpanded[id] !== true) return undefined;
+      const found = [];
+      for (let step = steps.first(id); step < steps.past(id); step++)
+        found.push({ target: steps.target(step), label: labels[step] });
+      return found;
+    },
+    find(state, expected = -1) {
+      const isExpected = expected >= 0 && index.isEqual(state, expected);
+      return outside(state) ?? (isExpected ? expected : index.find(state));
+    },
+  };
+  const audit = new Audit();
+  const representations = abstractRepresentations(system, parameters, table, audit);
+  /** The state that was added last, in the representation in which it came. */
+  let reached: unknown;
+
+  /** The index of the state, or a negative target if it is out of bounds. */
+  const add = (state: unknown): number => {
+    const bound = outside(state);
+    if (bound !== undefined) return bound;
+    const { length } = states;
+    const number = index.add(state);
+    if (number === length) frozen(state);
+    reached = representations.note(number, state) ? state : states[number];
+    return number;
+  };
+
+  const again = (source: number, visit: Visit<Successor<unknown>>): void => {
+    for (const successor of system.next(states[source], parameters)) {
+      const size = states.length;
+      const target = add(successor.state);
+      visit(target, target === size, successor);
     }
-    const index = states.length;
-    indices.set(key, index);
-    states.push(state);
-    return { index, isNew: true };
   };
-  const space: KeyedSpace = {
+
+  return {
     get size() {
       return states.length;
     },
     begin(found) {
-      const all: readonly unknown[] = system.initial(parameters);
-      const initial = all.filter(counted);
-      for (const state of initial) {
-        if (!within(state)) continue;
-        const { index, isNew } = add(state);
-        if (isNew) found(index);
+      let generated = 0;
+      for (const state of system.initial(parameters) as readonly unknown[]) {
+        const size = states.length;
+        const id = add(state);
+        if (id !== outsideBoundary) generated++;
+        if (id === size) found(id);
       }
-      return initial.length;
+      return generated;
     },
     expand(source, visit) {
-      for (const successor of system.next(states[source], parameters)) {
-        if (!counted(successor.state)) visit(outsideBoundary, false, successor);
-        else if (!within(successor.state)) visit(outsideConstraint, false, successor);
-        else {
-          const { index, isNew } = add(successor.state);
-          visit(index, isNew, successor);
-        }
-      }
-      alike.expanded([source, states[source]], knownAs);
+      steps.begin(source);
+      again(source, (target, isNew, successor) => {
+        steps.add(target, 0, 0);
+        if (system.fairness !== undefined) labels.push(successor.label);
+        visit(target, isNew, successor);
+      });
+      steps.end();
+      isExpanded[source] = true;
     },
-    again: (index, visit) => space.expand(index, visit),
-    view: (index) => states[index],
+    again,
+    audit: (generated) => audit.run(generated),
+    representations: audit,
+    view: (id) => states[id],
+    reached: () => reached,
     start: (from) => states[from],
-    labels: (along) => labelsAlong(space, along),
+    labels: (along) => labelsAlong(along),
+    walk: (along, shows) => ({ path: labelsAlong(along, shows), from: along[0] ?? 0 }),
   };
-  return space;
+
+  /** The first step between each two states; of the last two, the first that `shows` accepts. */
+  function labelsAlong(
+    along: readonly number[],
+    shows?: (before: unknown, after: unknown) => boolean,
+  ): readonly Successor<unknown>[] {
+    return along.slice(1).map((target, position) => {
+      const source = along[position] as number;
+      const isAny = shows === undefined || position < along.length - 2;
+      const step = [...system.next(states[source], parameters)].find(
+        ({ state }) =>
+          table.find(state, target) === target && (isAny || shows(states[source], state)),
+      );
+      if (step === undefined)
+        throw new Error(`invariant broken: no step leads from ${source} to ${target}`);
+      return step;
+    });
+  }
 }

@@ -3,7 +3,7 @@
  * as small numbers. So XState runs once for each pair of node state and event.
  */
 
-import { canonical } from '../../model/data/plain-data.ts';
+import { canonical, isAlikeWithin, isEqualData } from '../../model/data/plain-data.ts';
 import type { Timer } from '../../model/machine/timers.ts';
 import {
   type NodeDefinition,
@@ -21,22 +21,19 @@ import { nodeStep } from '../../model/relation/node-step.ts';
 import { envelopeKey, nodeKey } from '../../model/relation/state-key.ts';
 import { comparableNode } from '../../model/relation/state-view.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { isQueue } from '../../model/system/network.ts';
 import type { FullScope } from '../../model/system/scope.ts';
 import { countedAs } from '../../model/system/state.ts';
 import type { ObservedMark } from '../../model/system/system.ts';
+import { areNodesIdentical, MoveComparison } from '../representations/nodes.ts';
+import { Representations } from '../representations/representations.ts';
 import { Numbering } from '../rows/numbering.ts';
 import { endedBy, endedTimers, ending, timerKey } from './ended-timers.ts';
-import { areEnvelopesAlike, areNodesAlike, DiffersWithin, Lookalikes } from './lookalikes.ts';
 import { type ActingMove, type KnownMoves, type LocalMoves, type Move, timesIn } from './move.ts';
 import { ObservedStates } from './observed-states.ts';
 
-/** A question about a node's state, perhaps with a message to it, and the answer for the first of several equal ones. */
-interface Asked {
-  readonly state: number;
-  readonly envelope: number | undefined;
-  readonly ask: (node: NodeState, sent: RoutedEnvelope | undefined) => unknown;
-  readonly answer: unknown;
-}
+/** A computation on a node's state, and perhaps on a message to it. */
+type Computation<T> = (node: NodeState, sent: RoutedEnvelope | undefined) => T;
 
 /** Numbers for node states and envelopes, and the cached moves between them. */
 export class Moves {
@@ -46,15 +43,12 @@ export class Moves {
   /** The number of calls of the relation so far. */
   calls = 0;
   readonly #nodes: Numbering<NodeState>[];
-  /** For each node, its states that count as equal to another one and differ within. */
-  readonly lookalikes: readonly Lookalikes<NodeState>[];
-  readonly #sameMessages = new Lookalikes(areEnvelopesAlike);
-  readonly #uncompared: (() => void)[] = [];
+  readonly nodeRepresentations: readonly Representations<NodeState>[];
+  readonly envelopeRepresentations: Representations<RoutedEnvelope>;
+  readonly #comparison: MoveComparison;
   readonly #envelopes = new Numbering<RoutedEnvelope>();
   readonly #locals: (LocalMoves | undefined)[][];
   readonly #deliveries: (readonly ActingMove[] | undefined)[][][];
-  /** For each node what else was asked, by its state. */
-  readonly #asked: Map<number, Asked[]>[];
 
   /** Faults outside the scope are not computed: more node states would make the rows wider. */
   constructor(instance: Instance, scope: FullScope, observedStates = new ObservedStates(instance)) {
@@ -62,10 +56,28 @@ export class Moves {
     this.#scope = scope;
     this.observedStates = observedStates;
     this.#nodes = instance.nodes.map(() => new Numbering());
-    this.lookalikes = instance.nodes.map(() => new Lookalikes(areNodesAlike));
+    const { audit } = observedStates;
+    this.nodeRepresentations = instance.nodes.map(
+      ({ id, index }) =>
+        new Representations(audit, {
+          name: `node ${id}`,
+          first: (state) => this.node(index, state),
+          isIdentical: areNodesIdentical,
+          keyOf: nodeKey,
+        }),
+    );
+    this.envelopeRepresentations = new Representations(audit, {
+      name: 'envelope',
+      first: (envelope) => this.envelopes[envelope] as RoutedEnvelope,
+      // Receivers get copies, so shared objects do not matter.
+      isIdentical: (a, b) => isAlikeWithin(a.message, b.message),
+      keyOf: envelopeKey,
+    });
+    this.#comparison = new MoveComparison((envelope) =>
+      isQueue(instance.network) ? (this.envelopes[envelope] as RoutedEnvelope).target : envelope,
+    );
     this.#locals = instance.nodes.map(() => []);
     this.#deliveries = instance.nodes.map(() => []);
-    this.#asked = instance.nodes.map(() => new Map());
   }
 
   /** Envelopes by number. */
@@ -87,91 +99,49 @@ export class Moves {
   numberOfNode(index: number, node: NodeState): number {
     const nodes = this.#nodes[index] as Numbering<NodeState>;
     const state = nodes.of(nodeKey(node), comparableNode(node));
-    const known = nodes.all[state] as NodeState;
-    if (this.lookalikes[index]?.isNew(state, known, node) === true)
-      this.#uncompared.push(() => this.#compareNode(index, state, node));
+    this.nodeRepresentations[index]?.note(state, node);
     return state;
   }
 
   numberOfEnvelope(envelope: RoutedEnvelope): number {
     const number = this.#envelopes.of(envelopeKey(envelope), envelope);
-    const known = this.envelopes[number] as RoutedEnvelope;
-    if (this.#sameMessages.isNew(number, known, envelope))
-      this.#uncompared.push(() => {
-        for (const [state, row] of this.#deliveries[envelope.target]?.entries() ?? [])
-          if (row?.[number] !== undefined) this.#compareDelivery(envelope.target, state, number);
-        for (const asked of [...(this.#asked[envelope.target]?.values() ?? [])].flat())
-          if (asked.envelope === number) this.#compareAsked(envelope.target, asked);
-      });
+    this.envelopeRepresentations.note(number, envelope);
     return number;
   }
 
   /**
-   * Compares the steps of what counts as equal and differs within. To be called between two states of a search and at its
-   * end, since each comparison may find more.
+   * Runs a computation whose result the caller caches by the number of the node's state. The audit repeats it on the other
+   * representations of that state.
    */
-  compareLookalikes(): void {
-    for (let compare = this.#uncompared.pop(); compare; compare = this.#uncompared.pop()) compare();
-    this.observedStates.compareLookalikes();
+  compute<T>(index: number, state: number, computation: (node: NodeState) => T): T {
+    return this.#audited(index, state, undefined, computation, isEqualData);
   }
 
-  /** Only where the search has been: what an endless system does further on would never end. */
-  #compareNode(index: number, state: number, node: NodeState): void {
-    const moves = this.#locals[index]?.[state];
-    if (moves !== undefined && textOfMoves(moves) !== textOfMoves(this.#localOf(index, node)))
-      throw new DiffersWithin();
-    for (const asked of this.#asked[index]?.get(state) ?? []) this.#compareAsked(index, asked);
-    for (const envelope of this.#deliveries[index]?.[state]?.keys() ?? [])
-      if (this.#deliveries[index]?.[state]?.[envelope] !== undefined)
-        this.#compareDelivery(index, state, envelope);
-  }
-
-  #compareDelivery(index: number, state: number, envelope: number): void {
-    const answer = this.#deliveries[index]?.[state]?.[envelope];
-    const ask: Asked['ask'] = (node, sent) => this.#deliver(index, node, sent as RoutedEnvelope);
-    this.#compareAsked(index, { state, envelope, ask, answer });
-  }
-
-  /** Whatever is equal to the state of the node gets whatever is equal to the message. */
-  #compareAsked(index: number, { state, envelope, ask, answer }: Asked): void {
-    const expected = canonical(answer);
-    const nodes = [this.node(index, state), ...(this.lookalikes[index]?.of(state) ?? [])];
-    const sent =
-      envelope === undefined
-        ? [undefined]
-        : [this.envelopes[envelope], ...this.#sameMessages.of(envelope)];
-    for (const [place, node] of nodes.entries())
-      for (const one of sent.slice(place === 0 ? 1 : 0))
-        if (canonical(ask(node, one)) !== expected) throw new DiffersWithin();
-  }
-
-  /**
-   * Asks about the node's state, and about a message if one is named. {@link compareLookalikes} compares the answer with
-   * those for all equal states and messages. For questions beside {@link local} and {@link deliveries}, such as what is
-   * possible at a certain time. The caller keeps the answer and asks once.
-   */
-  answer<T>(
+  /** The same for moves, which may also depend on an envelope. */
+  computeMoves(
     index: number,
     state: number,
-    ask: (node: NodeState, sent: RoutedEnvelope | undefined) => T,
+    computation: Computation<readonly ActingMove[]>,
     envelope?: number,
-  ): T {
-    const sent = envelope === undefined ? undefined : this.envelopes[envelope];
-    const answer = ask(this.node(index, state), sent);
-    const asked = { state, envelope, ask, answer };
-    const all = this.#asked[index] as Map<number, Asked[]>;
-    const before = all.get(state);
-    if (before === undefined) all.set(state, [asked]);
-    else before.push(asked);
-    if (this.#hasOthers(index, state, envelope))
-      this.#uncompared.push(() => this.#compareAsked(index, asked));
-    return answer;
+  ): readonly ActingMove[] {
+    return this.#audited(index, state, envelope, computation, this.#comparison.acting);
   }
 
-  /** Whether something else counts as equal to the state of the node, or to the message. */
-  #hasOthers(index: number, state: number, envelope: number | undefined): boolean {
-    const messages = envelope === undefined ? [] : this.#sameMessages.of(envelope);
-    return (this.lookalikes[index]?.of(state).length ?? 0) + messages.length > 0;
+  #audited<T>(
+    index: number,
+    state: number,
+    envelope: number | undefined,
+    computation: Computation<T>,
+    isSame: (a: T, b: T) => boolean,
+  ): T {
+    const sent = envelope === undefined ? undefined : this.envelopes[envelope];
+    const result = computation(this.node(index, state), sent);
+    const hasResult = (expected: T, node: NodeState, other?: RoutedEnvelope): boolean =>
+      isSame(expected, computation(node, other));
+    const nodes = this.nodeRepresentations[index] as Representations<NodeState>;
+    if (envelope === undefined) nodes.dependOn(state, result, hasResult);
+    else nodes.dependOnBoth(state, this.envelopeRepresentations, envelope, result, hasResult);
+    return result;
   }
 
   /** The number of known states of the node. */
@@ -189,10 +159,9 @@ export class Moves {
   local(index: number, state: number): LocalMoves {
     const known = this.#locals[index]?.[state];
     if (known !== undefined) return known;
-    const moves = this.#localOf(index, this.node(index, state));
+    const computation = (node: NodeState): LocalMoves => this.#localOf(index, node);
+    const moves = this.#audited(index, state, undefined, computation, this.#comparison.local);
     (this.#locals[index] as (LocalMoves | undefined)[])[state] = moves;
-    for (const other of this.lookalikes[index]?.of(state) ?? [])
-      this.#uncompared.push(() => this.#compareNode(index, state, other));
     return moves;
   }
 
@@ -240,19 +209,25 @@ export class Moves {
     }
     let moves = row[envelope];
     if (moves === undefined) {
-      moves = this.#deliver(
-        index,
-        this.node(index, state),
-        this.envelopes[envelope] as RoutedEnvelope,
+      moves = this.#deliver(this.node(index, state), this.envelopes[envelope] as RoutedEnvelope);
+      this.nodeRepresentations[index]?.dependOnBoth(
+        state,
+        this.envelopeRepresentations,
+        envelope,
+        moves,
+        this.#hasDeliveries,
       );
       row[envelope] = moves;
-      if (this.#hasOthers(index, state, envelope))
-        this.#uncompared.push(() => this.#compareDelivery(index, state, envelope));
     }
     return moves;
   }
 
-  #deliver(index: number, node: NodeState, sent: RoutedEnvelope): readonly ActingMove[] {
+  /** One function for all deliveries, since a closure for each would double their memory. */
+  readonly #hasDeliveries = (moves: readonly ActingMove[], node: NodeState, sent: RoutedEnvelope) =>
+    this.#comparison.acting(moves, this.#deliver(node, sent));
+
+  #deliver(node: NodeState, sent: RoutedEnvelope): readonly ActingMove[] {
+    const index = sent.target;
     const definition = this.instance.nodes[index] as NodeDefinition;
     const { from, to, message } = sent;
     const decision: ActingDecision = { type: 'deliver', from, to, message };
@@ -340,6 +315,8 @@ export class Moves {
       }
     }
     const next = this.numberOfNode(index, node);
+    if (node !== before && nodeKey(node) === nodeKey(before) && !areNodesIdentical(before, node))
+      (this.nodeRepresentations[index] as Representations<NodeState>).changesInPlace = true;
     const move: Move = {
       label: ending([decision], endedTimers(before, node, armed)),
       next,
@@ -351,10 +328,6 @@ export class Moves {
     };
     return { points, move, node };
   }
-}
-
-function textOfMoves({ up, ready, ...moves }: LocalMoves): string {
-  return canonical([up, ready, moves]);
 }
 
 /** Whether a later timer in the list differs only in its id. Without time, it does not matter which one fires. */

@@ -14,8 +14,9 @@ import {
 import { type ClientHistory, isHistoryMark, withMark } from '../../model/system/client-history.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { ObservedMark } from '../../model/system/system.ts';
+import { Audit, RepresentationMatters } from '../representations/audit.ts';
+import { Representations } from '../representations/representations.ts';
 import { Numbering } from '../rows/numbering.ts';
-import { DiffersWithin, Lookalikes } from './lookalikes.ts';
 
 export class ObservedStates {
   readonly #instance: Instance;
@@ -24,11 +25,21 @@ export class ObservedStates {
   readonly #histories = new Numbering<ClientHistory>();
   readonly #observed: number[][] = [];
   readonly #followed: number[][] = [];
-  /** Observer states that count as equal to another one and differ within. */
-  readonly lookalikes = new Lookalikes<unknown>(areAlike);
-  /** The same for lists of marks. The observer gets copies, so shared objects do not matter. */
-  readonly #sameMarks = new Lookalikes<readonly ObservedMark[]>(isAlikeWithin);
-  readonly #uncompared: (() => void)[] = [];
+  readonly #joined = new Map<string, number>();
+  readonly audit = new Audit();
+  readonly representations = new Representations<unknown>(this.audit, {
+    name: 'observer',
+    first: (observation) => this.observations[observation],
+    isIdentical: areAlike,
+    keyOf: observationKey,
+  });
+  /** The observer gets copies of marks, so shared objects do not matter. */
+  readonly #markRepresentations = new Representations<readonly ObservedMark[]>(this.audit, {
+    name: 'marks',
+    first: (marks) => this.marks[marks] as readonly ObservedMark[],
+    isIdentical: isAlikeWithin,
+    keyOf: canonical,
+  });
 
   constructor(instance: Instance) {
     this.#instance = instance;
@@ -60,48 +71,32 @@ export class ObservedStates {
   numberOfMarks(marks: readonly ObservedMark[]): number {
     const number = this.#marks.of(canonical(marks, 'a mark'), marks);
     const first = this.marks[number] as readonly ObservedMark[];
-    if (this.#sameMarks.isNew(number, first, marks)) {
-      if (this.#instance.hasHistory && !areAnswersAlike(first, marks)) throw new DiffersWithin();
-      this.#uncompared.push(() => {
-        for (const [observation, after] of this.#observed.entries())
-          if (after?.[number] !== undefined) this.#compare(observation, number);
-      });
-    }
+    const isAlternative = this.#markRepresentations.note(number, marks);
+    // Histories are not audited: it is rare that responses differ in their representation.
+    if (isAlternative && this.#instance.hasHistory && !areAnswersAlike(first, marks))
+      throw new RepresentationMatters();
     return number;
-  }
-
-  /** Compares what the observer makes of what counts as equal and differs within. */
-  compareLookalikes(): void {
-    for (let compare = this.#uncompared.pop(); compare; compare = this.#uncompared.pop()) compare();
-  }
-
-  #compare(observation: number, marks: number): void {
-    const expected = this.#observed[observation]?.[marks];
-    const lists = [this.marks[marks] as readonly ObservedMark[], ...this.#sameMarks.of(marks)];
-    const seen = [this.observations[observation], ...this.lookalikes.of(observation)];
-    for (const before of seen)
-      for (const list of lists)
-        if (this.numberOfObservation(this.#observedAfter(before, list)) !== expected)
-          throw new DiffersWithin();
   }
 
   /** The number of the concatenation of two lists. */
   joined(first: number, then: number): number {
-    return this.numberOfMarks([first, then].flatMap((marks) => this.#marks.all[marks] ?? []));
+    if (first === 0 || then === 0) return first + then;
+    const key = `${first} ${then}`;
+    let number = this.#joined.get(key);
+    if (number === undefined) {
+      const join = (a: readonly ObservedMark[], b: readonly ObservedMark[]): number =>
+        this.numberOfMarks([...a, ...b]);
+      number = join(this.marks[first] ?? [], this.marks[then] ?? []);
+      this.#joined.set(key, number);
+      const lists = this.#markRepresentations;
+      lists.dependOnBoth(first, lists, then, number, (result, a, b) => join(a, b) === result);
+    }
+    return number;
   }
 
   numberOfObservation(observed: unknown): number {
-    const where = 'what the observer made of the marks';
-    const key =
-      typeof observed === 'object' && observed !== null
-        ? keyOf(observed, where)
-        : canonical(observed, where);
-    const number = this.#observations.of(key + sharedWithin(observed), frozen(observed));
-    if (this.lookalikes.isNew(number, this.observations[number], observed))
-      this.#uncompared.push(() => {
-        for (const marks of this.#observed[number]?.keys() ?? [])
-          if (this.#observed[number]?.[marks] !== undefined) this.#compare(number, marks);
-      });
+    const number = this.#observations.of(observationKey(observed), frozen(observed));
+    this.representations.note(number, observed);
     return number;
   }
 
@@ -112,17 +107,26 @@ export class ObservedStates {
   /** The observer state after a list of marks. */
   observe(observation: number, marks: number): number {
     return this.#after(this.#observed, observation, marks, (list) => {
-      if (this.lookalikes.of(observation).length + this.#sameMarks.of(marks).length > 0)
-        this.#uncompared.push(() => this.#compare(observation, marks));
-      return this.numberOfObservation(this.#observedAfter(this.observations[observation], list));
+      const after = this.#observe(observation, this.observations[observation], list);
+      this.representations.dependOnBoth(
+        observation,
+        this.#markRepresentations,
+        marks,
+        after,
+        (result, before, others) => this.#observe(observation, before, others) === result,
+      );
+      return after;
     });
   }
 
-  #observedAfter(before: unknown, marks: readonly ObservedMark[]): unknown {
+  #observe(observation: number, before: unknown, marks: readonly ObservedMark[]): number {
     const { observer } = this.#instance;
     let observed = before;
     for (const mark of marks) if (observer !== undefined) observed = observer.on(observed, mark);
-    return observed;
+    const after = this.numberOfObservation(observed);
+    if (after === observation && !areAlike(before, observed))
+      this.representations.changesInPlace = true;
+    return after;
   }
 
   /** The client history after a list of marks. */
@@ -165,7 +169,13 @@ export class ObservedStates {
   }
 }
 
-/** Whether calls and answers are alike in what their text does not show. It is rare, so histories are told apart at once. */
+function observationKey(observed: unknown): string {
+  const where = 'what the observer made of the marks';
+  const isObject = typeof observed === 'object' && observed !== null;
+  return (isObject ? keyOf(observed, where) : canonical(observed, where)) + sharedWithin(observed);
+}
+
+/** Whether the requests and responses among equal marks have the same representation. */
 function areAnswersAlike(some: readonly ObservedMark[], others: readonly ObservedMark[]): boolean {
   return some.every(
     ({ name, data }, place) => !isHistoryMark(name) || isAlikeWithin(data, others[place]?.data),

@@ -8,43 +8,19 @@ import { unknownProcesses } from '../../model/relation/unknown-processes.ts';
 import type { ClientHistory } from '../../model/system/client-history.ts';
 import type { ProcessView, View } from '../../model/system/view.ts';
 import type { Columns } from './columns.ts';
+import type { Evaluations } from './evaluations.ts';
+import { Question } from './question.ts';
 
 /** A state, as the search passes it to predicates with cached answers. */
 export interface Cursor {
   /** The value of a column. */
   read(column: number): number;
+  /** The values of all columns. */
+  row(): Int32Array;
   /** The clients' history. */
   readonly history: ClientHistory;
   /** The full view for predicates. `isKnown`: the columns that were read tell the answer, which is only compared. */
   view(isKnown?: boolean): StateView;
-}
-
-/** A question about one column of a state. */
-export class Question {
-  /** 0; for the later state of a step 1. */
-  readonly side: 0 | 1;
-  readonly column: number;
-  /** What is asked, for people. */
-  readonly text: string;
-  readonly #answer: (value: number) => number;
-  readonly #known: (number | undefined)[] = [];
-
-  constructor(side: 0 | 1, column: number, text: string, answer: (value: number) => number) {
-    this.side = side;
-    this.column = column;
-    this.text = text;
-    this.#answer = answer;
-  }
-
-  /** The answer for a value of the column, as a small number. */
-  of(value: number): number {
-    let answer = this.#known[value];
-    if (answer === undefined) {
-      answer = this.#answer(value);
-      this.#known[value] = answer;
-    }
-    return answer;
-  }
 }
 
 /** Called for each question, in order; undefined if the question concerns too many columns to be cached. */
@@ -55,7 +31,10 @@ type Kind = 'up' | 'in' | 'hasTag';
 type Abouts = Map<string, Readonly<Record<Kind, Map<string, Question>>>>;
 
 /** The columns that predicates can ask about. */
-type AskedColumns = Pick<Columns, 'instance' | 'moves' | 'faults' | 'cut' | 'observed' | 'history'>;
+type AskedColumns = Pick<
+  Columns,
+  'instance' | 'moves' | 'faults' | 'cut' | 'observed' | 'history' | 'evaluations'
+>;
 
 /** All questions so far, without duplicates. */
 export class Questions {
@@ -91,7 +70,7 @@ export class Questions {
    */
   view(of: StateView, side: 0 | 1, asked: Asked): View {
     const { instance, faults, observed, cut, history } = this.#columns;
-    const whole = (column: number): void => asked(this.#whole(side, column));
+    const whole = (column: number): void => asked(this.whole(side, column));
     const node = (id: string): void => whole(instance.node(id).index);
     let listed: readonly ProcessView[] | undefined;
     const all = (): readonly ProcessView[] => {
@@ -149,7 +128,14 @@ export class Questions {
     };
   }
 
-  #whole(side: 0 | 1, column: number): Question {
+  /** Adds the evaluations of a predicate to those that the audit tests. */
+  register(evaluations: Evaluations): void {
+    // Stand-ins are read through other questions than the audit's.
+    if (!this.hasStandIns) this.#columns.evaluations.push(evaluations);
+  }
+
+  /** The question whose answer is the column's value. */
+  whole(side: 0 | 1, column: number): Question {
     const known = this.#wholes[side];
     known[column] ??= this.find(side, column, this.#names[column] as string, (value) => value);
     return known[column];
@@ -171,7 +157,7 @@ export class Questions {
     const definition = instance.node(process.node);
     const column = definition.index;
     const position = definition.processes.findIndex(({ address }) => address === process.address);
-    const everything = (): void => asked(this.#whole(side, column));
+    const everything = (): void => asked(this.whole(side, column));
     const known = this.#about(side, process);
     const about = (kind: Kind, name: string): void => {
       // In other states of the node, an instance of a family may not exist.

@@ -16,10 +16,10 @@ interface Space {
 /** A class, since one is made for each state, and closures in each would cost more. */
 export class RowCursor implements Cursor {
   readonly #space: Space;
-  readonly #rows: Pick<Rows, 'value'>;
+  readonly #rows: Pick<Rows, 'value' | 'values'>;
   readonly #index: number;
 
-  constructor(space: Space, rows: Pick<Rows, 'value'>, index: number) {
+  constructor(space: Space, rows: Pick<Rows, 'value' | 'values'>, index: number) {
     this.#space = space;
     this.#rows = rows;
     this.#index = index;
@@ -27,6 +27,10 @@ export class RowCursor implements Cursor {
 
   read(column: number): number {
     return this.#rows.value(this.#index, column);
+  }
+
+  row(): Int32Array {
+    return this.#rows.values(this.#index);
   }
 
   get history(): ClientHistory {

@@ -1,10 +1,8 @@
 /** Writes the successors of a state as rows, and reports each step to the search. */
 
-import { StateView } from '../../model/relation/state-view.ts';
-import type { Instance } from '../../model/system/instance.ts';
 import type { FaultCount } from '../../model/system/state.ts';
 import type { Rows } from '../rows/rows.ts';
-import { type Decisions, outsideOf, type Visit } from '../search/space.ts';
+import type { Decisions, Visit } from '../search/space.ts';
 import type { SpaceSymmetry } from '../symmetry/space-symmetry.ts';
 import type { Columns } from './columns.ts';
 import type { ActingMove, Move } from './move.ts';
@@ -12,7 +10,6 @@ import type { ActingMove, Move } from './move.ts';
 const none = -1;
 
 export class StepWriter {
-  readonly #instance: Instance;
   readonly #columns: Columns;
   readonly #rows: Rows;
   readonly #isBounded: boolean;
@@ -28,7 +25,6 @@ export class StepWriter {
 
   constructor(columns: Columns, rows: Rows, symmetry?: SpaceSymmetry) {
     this.#symmetry = symmetry;
-    this.#instance = columns.instance;
     this.#columns = columns;
     this.#rows = rows;
     const { constraint, boundary } = columns.instance.system;
@@ -127,8 +123,7 @@ export class StepWriter {
   outside(index: number): number | undefined {
     if (!this.#isBounded) return undefined;
     const values = this.#rows.values(index);
-    const boundOf = (row: Int32Array): number | undefined =>
-      outsideOf(this.#instance.system, new StateView(this.#instance, this.#columns.state(row)));
+    const boundOf = (row: Int32Array): number | undefined => this.#columns.outside(row);
     const outside = this.#symmetry?.bound(values, boundOf) ?? boundOf(values);
     if (outside !== undefined) this.#rows.removeLast();
     return outside;

@@ -10,8 +10,11 @@ import type { Timing } from '../../model/system/property.ts';
 import type { FullScope } from '../../model/system/scope.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Beginning } from '../beginning.ts';
+import type { Audit } from '../representations/audit.ts';
+import { auditPredicates, type VisitRows } from '../representations/predicates.ts';
 import { type Order, PackedRows, type Store } from '../rows/packed-rows.ts';
 import type { Rows } from '../rows/rows.ts';
+import { breathe } from '../search/pace.ts';
 import {
   type Decisions,
   outsideBoundary,
@@ -52,6 +55,8 @@ export interface SpaceOptions {
 
 /** Recently read states are kept, since steps with the same source or target follow each other. A power of two. */
 const recentViews = 1 << 8;
+/** About this many steps of the search take as long as one move that XState computes. */
+const stepsPerMove = 64;
 
 export class SystemSpace implements Space<Decisions, Cursor> {
   readonly moves: Moves;
@@ -178,7 +183,31 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   expand(index: number, visit: Visit<Decisions>): void {
     this.#rows.load(index);
     this.#expansion.write(index, visit);
-    this.moves.compareLookalikes();
+  }
+
+  get representations(): Audit {
+    return this.moves.observedStates.audit;
+  }
+
+  audit(generated: number): void {
+    const { columns, questions, representations, again } = this;
+    representations.run(this.moves.calls + generated / stepsPerMove);
+    const scan = again && ((isOfSteps: boolean, visit: VisitRows) => this.#scan(isOfSteps, visit));
+    auditPredicates({ columns, questions, scan }, representations);
+  }
+
+  #scan(isOfSteps: boolean, visit: VisitRows): void {
+    // After an unfinished search, computing steps again can add states.
+    const { size } = this;
+    for (let index = 0; index < size; index++) {
+      breathe();
+      const rows = (target: number) => {
+        const before = this.row(index);
+        return { before, after: isOfSteps ? this.row(target) : before };
+      };
+      if (!isOfSteps) visit(() => rows(index));
+      else this.again?.(index, (target) => target >= 0 && visit(() => rows(target)));
+    }
   }
 
   /** Nothing will be asked of the space any more. */
@@ -194,7 +223,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     const at = index & (recentViews - 1);
     const recent = this.#views[at];
     if (recent !== undefined && this.#viewed[at] === index) return recent;
-    const view = new StateView(this.#instance, this.state(index));
+    const view = new StateView(this.#instance, this.columns.state(this.#rows.values(index)));
     this.#views[at] = view;
     this.#viewed[at] = index;
     return view;
@@ -207,11 +236,6 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   /** The number that a column holds in the state with that index; the first columns are those of the nodes. */
   value(index: number, column: number): number {
     return this.#rows.value(index, column);
-  }
-
-  /** The first state from that one on whose column holds a number with a mark, or how many states there are. */
-  nextWith(column: number, marks: Uint8Array, from: number): number {
-    return this.#rows.nextWith(column, marks, from);
   }
 
   /** The column values of the state with that index. */
@@ -262,6 +286,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
 
   /** The state with that index, for the relation. */
   state(index: number): State {
-    return this.columns.state(this.#rows.values(index));
+    const state = this.columns.state(this.#rows.values(index));
+    return { ...state, flight: state.flight };
   }
 }

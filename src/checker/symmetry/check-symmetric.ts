@@ -7,7 +7,6 @@ import { isTemporal, type Property } from '../../model/system/property.ts';
 import type { LegalOptions } from '../check-contract.ts';
 import type { FullQuestion } from '../question.ts';
 import type { SearchResult } from '../search/search.ts';
-import { OrderCounts } from './renaming.ts';
 import { type SymmetricSets, symmetricSets } from './symmetric-sets.ts';
 
 /** The symmetric sets of a check. Throws a {@link UserMistake} where it cannot be asked up to exchanges. */
@@ -71,18 +70,6 @@ function refuseUnlike(instance: Instance, members: readonly string[]): void {
     throw new UserMistake(
       `"${instance.system.name}" is not symmetric in ${first} and ${unlike}: the one runs ${hosted(first)}, the other ${hosted(unlike)}; declare only nodes that nothing but their names tells apart`,
     );
-}
-
-/** Asks, and asks again with one more list as a sequence each time one turns out to have an order. */
-export function untilOrdersAreKnown<T>(ask: (sequences: ReadonlySet<string>) => T): T {
-  const sequences = new Set<string>();
-  for (;;)
-    try {
-      return ask(sequences);
-    } catch (error) {
-      if (!(error instanceof OrderCounts) || sequences.has(error.place)) throw error;
-      sequences.add(error.place);
-    }
 }
 
 /** Whether the decision ends in a crash within it. */

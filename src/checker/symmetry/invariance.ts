@@ -5,7 +5,7 @@
  */
 
 import { UserMistake } from '../../model/data/errors.ts';
-import { StateView } from '../../model/relation/state-view.ts';
+import type { StateView } from '../../model/relation/state-view.ts';
 import { emptyHistory } from '../../model/system/client-history.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { withPredicates } from '../../model/system/predicates.ts';
@@ -13,29 +13,10 @@ import type { Property } from '../../model/system/property.ts';
 import { breathe } from '../search/pace.ts';
 import type { Columns } from '../states/columns.ts';
 import type { Cursor } from '../states/questions.ts';
+import { ValuesCursor } from '../states/values-cursor.ts';
 import { nodeWords } from './asymmetry-words.ts';
 import type { CanonicalRows } from './canonical-rows.ts';
 import { describeSets, type SymmetricSets } from './symmetric-sets.ts';
-
-/** A state given by the values of its columns. */
-export class ValuesCursor implements Cursor {
-  readonly values: Int32Array;
-  readonly history = emptyHistory;
-  readonly #columns: Columns;
-
-  constructor(columns: Columns, values: Int32Array) {
-    this.#columns = columns;
-    this.values = values;
-  }
-
-  read(column: number): number {
-    return this.values[column] ?? 0;
-  }
-
-  view(): StateView {
-    return new StateView(this.#columns.instance, this.#columns.state(this.values));
-  }
-}
 
 /** Notes the columns that a predicate reads, or that it learnt its answer from the state as a whole. */
 class NotingCursor implements Cursor {
@@ -52,6 +33,10 @@ class NotingCursor implements Cursor {
   read(column: number): number {
     this.#noted.add(column);
     return this.#of.read(column);
+  }
+
+  row(): Int32Array {
+    return this.#of.row();
   }
 
   view(isKnown = false): StateView {

@@ -82,6 +82,8 @@ export class KeyedSymmetry {
         }
         versions.expanded(orbits[source] as number);
       },
+      audit: (generated) => versions.audit.run(generated),
+      representations: versions.audit,
       view: stateOf,
       reached: () => arrived,
       labels: () => {

@@ -2,10 +2,12 @@
  * Numbers the states of a transition system and all their permuted versions. The versions of a state, its orbit, have
  * successive numbers. What a transposition makes of a state is computed once and then looked up.
  */
-import { canonical } from '../../model/data/plain-data.ts';
+import { canonical, frozen, isEqualData } from '../../model/data/plain-data.ts';
 import type { AnyTransitionSystem } from '../../model/system/transition-system.ts';
+import { abstractRepresentations, type StateTable } from '../representations/abstract-states.ts';
+import { Audit, RepresentationMatters } from '../representations/audit.ts';
+import type { Representations } from '../representations/representations.ts';
 import { breathe } from '../search/pace.ts';
-import { AlikeStates, type KnownState } from '../states/alike-states.ts';
 import { asymmetry, type SymmetricSets, type Transposition } from './symmetric-sets.ts';
 
 export interface Orbit {
@@ -22,7 +24,10 @@ export class KeyedVersions {
   readonly states: unknown[] = [];
   readonly #system: AnyTransitionSystem;
   readonly #sets: SymmetricSets;
-  readonly #alike: AlikeStates;
+  readonly audit = new Audit();
+  readonly #representations: Representations<unknown>;
+  /** The first version of each orbit that was expanded. */
+  readonly #expanded = new Set<number>();
   readonly #numbers = new Map<string, number>();
   /** Saves the text of states that are asked about several times. */
   readonly #known = new WeakMap<object, number>();
@@ -37,7 +42,26 @@ export class KeyedVersions {
   ) {
     this.#system = system;
     this.#sets = sets;
-    this.#alike = new AlikeStates(system, parameters);
+    const isWithinBounds = (state: unknown): string =>
+      `${system.constraint?.(state, parameters)} ${system.boundary?.(state, parameters)}`;
+    const table: StateTable = {
+      state: (version) => this.states[version],
+      sizeOf: (version) => this.#textOf(this.states[version]).length,
+      steps: (version) =>
+        this.#expanded.has(this.orbitOf(version).first)
+          ? [...system.next(this.states[version], parameters)].map(({ label, state }) => ({
+              label,
+              target: this.numberOf(state),
+            }))
+          : undefined,
+      find: (state) => {
+        const version = this.#numbers.get(this.#textOf(state));
+        if (version !== undefined && isWithinBounds(state) !== isWithinBounds(this.states[version]))
+          throw new RepresentationMatters();
+        return version;
+      },
+    };
+    this.#representations = abstractRepresentations(system, parameters, table, this.audit);
   }
 
   numberOf(state: unknown): number {
@@ -46,25 +70,21 @@ export class KeyedVersions {
     const key = this.#textOf(state);
     const number = this.#numbers.get(key);
     if (number === undefined) return this.#explore(state, key);
-    this.#alike.note([number, this.states[number]], state);
+    this.#representations.note(number, state);
     return number;
   }
 
   /** To be called with each version whose orbit has been expanded. */
   expanded(version: number): void {
-    const known = (state: unknown): KnownState | undefined => {
-      const number = this.#numbers.get(this.#textOf(state));
-      return number === undefined ? undefined : [number, this.states[number]];
-    };
-    for (const one of this.versionsOf(version))
-      this.#alike.expanded([one, this.states[one]], known);
+    this.#expanded.add(this.orbitOf(version).first);
   }
 
   /** The number of a state that is probably one of `candidates`, most likely the one at `place`. */
   numberAmong(candidates: readonly number[], place: number, state: unknown): number {
     const likely = candidates[place];
-    if (likely !== undefined && isSame(state, this.states[likely])) return likely;
-    return candidates.find((one) => isSame(state, this.states[one])) ?? this.numberOf(state);
+    const isEqual = (one: number): boolean => isEqualData(state, this.states[one]);
+    const found = likely !== undefined && isEqual(likely) ? likely : candidates.find(isEqual);
+    return found ?? this.numberOf(state);
   }
 
   orbitOf(version: number): Orbit {
@@ -148,7 +168,7 @@ export class KeyedVersions {
       if (key < (members[least]?.key ?? '')) least = place;
     const orbit = { first, end: first + members.length, least: first + least };
     for (const [place, { state, key }] of members.entries()) {
-      const number = this.states.push(state) - 1;
+      const number = this.states.push(frozen(state)) - 1;
       this.#numbers.set(key, number);
       if (isObject(state)) this.#known.set(state, number);
       this.#orbits.push(orbit);
@@ -174,27 +194,4 @@ export class KeyedVersions {
 
 function isObject(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
-}
-
-/** Whether two values have the same canonical text; the second is known to be plain data. */
-function isSame(one: unknown, other: unknown): boolean {
-  if (one === other) return true;
-  if (!isObject(one) || !isObject(other)) return false;
-  if (Array.isArray(one))
-    return (
-      Array.isArray(other) &&
-      one.length === other.length &&
-      one.every((element, index) => isSame(element, other[index]))
-    );
-  const prototype: unknown = Object.getPrototypeOf(one);
-  if (Array.isArray(other) || (prototype !== Object.prototype && prototype !== null)) return false;
-  const keys = Object.keys(one);
-  return (
-    keys.length === Object.keys(other).length &&
-    keys.every(
-      (key) =>
-        Object.hasOwn(other, key) &&
-        isSame((one as Record<string, unknown>)[key], (other as Record<string, unknown>)[key]),
-    )
-  );
 }

@@ -120,7 +120,7 @@ export class TimedNodes {
         : [];
     };
     return this.#remembered(node, `${state} ${envelope} ${this.#ms(now.clock.reading)}`, () =>
-      this.#moves.answer(node, state, deliver, envelope),
+      this.#moves.computeMoves(node, state, deliver, envelope),
     );
   }
 
@@ -201,7 +201,7 @@ export class TimedNodes {
     const act = (decision: ActingDecision, age = 0): readonly ActingMove[] => {
       const timed = this.#timed(node, decision, part, age);
       return this.#remembered(node, `${state} ${keyOf(timed)}`, () =>
-        this.#moves.answer(node, state, (one) => this.#moves.acting(node, one, timed)),
+        this.#moves.computeMoves(node, state, (one) => this.#moves.acting(node, one, timed)),
       );
     };
     const steps: ActingMove[] = [];
@@ -234,7 +234,7 @@ export class TimedNodes {
   #decisions(node: number, state: number): LocalDecisions {
     const { decisions, definition } = this.#of(node);
     const { instance } = this.#moves;
-    decisions[state] ??= this.#moves.answer(node, state, (one) =>
+    decisions[state] ??= this.#moves.compute(node, state, (one) =>
       localDecisions(instance, definition, one),
     );
     return decisions[state];
@@ -278,7 +278,7 @@ export class TimedNodes {
       found = slotsOf(definition, this.#moves.node(node, state), this.#bounds);
       slots[state] = found;
       // The choices of a node that is held are no decisions yet.
-      this.#moves.answer(node, state, (one) =>
+      this.#moves.compute(node, state, (one) =>
         slotsOf(definition, one, this.#bounds).map(({ key }) => key),
       );
     }

@@ -3,7 +3,7 @@
  * by which two of them are compared.
  */
 import { UserMistake } from './errors.ts';
-import { sharedPlaces, sharedPlacesOf } from './sharing.ts';
+import { haveSameSharing, sharedPlaces } from './sharing.ts';
 
 /** Strings, finite numbers, booleans, null, and arrays and plain objects of these. */
 export type PlainData =
@@ -17,134 +17,216 @@ export type PlainData =
 
 /**
  * Text that is equal for two values exactly when the values are equal as plain data: object keys are
- * sorted, `undefined` is kept apart from an absent key and from a hole in a list, -0 is 0. Within {@link toldApart},
+ * sorted, `undefined` is kept apart from an absent key and from a hole in a list, -0 is 0. Within {@link withExactKeys},
  * the order of keys and the sign of zero count, too; for shared objects see {@link sharedWithin}.
  *
  * Throws a {@link UserMistake} for anything that is not plain data (a Map, a class instance, a
  * function, NaN), because two different ones would have the same text and states would be merged.
  */
 export function canonical(value: unknown, path = 'value'): string {
+  try {
+    return textOf(value, 0);
+  } catch (error) {
+    if (!(error instanceof NotPlain)) throw error;
+    const where = error.path.reduceRight((outer, inner) => outer + inner, path);
+    // The path of a cycle has no end.
+    throw new UserMistake(
+      `${error.path.length < maxDepth ? where : `${where.slice(0, 40)}...`} ${error.message}`,
+    );
+  }
+}
+
+/** Collects the path to the value while it propagates, so that valid data does not pay for it. */
+class NotPlain extends Error {
+  /** Innermost part first. */
+  readonly path: string[] = [];
+}
+
+/** Data that nests more deeply is taken to be cyclic. */
+const maxDepth = 1000;
+
+function textOf(value: unknown, depth: number): string {
   switch (typeof value) {
     case 'string':
-      return JSON.stringify(value);
+      return quoted(value);
     case 'boolean':
       return value ? 'true' : 'false';
     case 'undefined':
       return 'undefined';
     case 'number':
-      if (Number.isFinite(value)) return value === 0 ? zero(value) : String(value);
-      throw new UserMistake(
-        `${path} is ${value}, which is not plain data; use a finite number or null`,
-      );
+      if (Number.isFinite(value)) return isExact && Object.is(value, -0) ? '-0' : String(value);
+      throw new NotPlain(`is ${value}, which is not plain data; use a finite number or null`);
     case 'object':
-      return value === null ? 'null' : canonicalObject(value, path);
+      if (value === null) return 'null';
+      if (depth >= maxDepth)
+        throw new NotPlain(
+          'nests without end and probably contains itself; keep references out of contexts, messages and records',
+        );
+      return Array.isArray(value) ? textOfArray(value, depth + 1) : textOfObject(value, depth + 1);
     case 'bigint':
-      throw new UserMistake(
-        `${path} is a bigint, which is not plain data; use a number, or a text for one with more digits`,
+      throw new NotPlain(
+        'is a bigint, which is not plain data; use a number, or a text for one with more digits',
       );
     default:
-      throw new UserMistake(
-        `${path} is a ${typeof value}, which is not plain data; keep functions and symbols out of contexts, messages and records`,
+      throw new NotPlain(
+        `is a ${typeof value}, which is not plain data; keep functions and symbols out of contexts, messages and records`,
       );
   }
 }
 
-/** No plain data of anybody nests so deeply that the path to it is this long. */
-const longestPath = 5000;
-
-function canonicalObject(value: object, path: string): string {
-  if (path.length > longestPath)
-    throw new UserMistake(
-      `${path.slice(0, 40)}... nests without end and probably contains itself; keep references out of contexts, messages and records`,
-    );
-  if (Array.isArray(value)) {
-    let text = '[';
-    for (let i = 0; i < value.length; i++) {
-      if (i > 0) text += ',';
+function textOfArray(array: readonly unknown[], depth: number): string {
+  let text = '[';
+  let index = 0;
+  try {
+    for (; index < array.length; index++) {
+      if (index > 0) text += ',';
       // A hole has no text: loops and Object.keys leave it out.
-      if (value[i] !== undefined || i in value) text += canonical(value[i], `${path}[${i}]`);
+      if (array[index] !== undefined || index in array) text += textOf(array[index], depth);
     }
-    return `${text}]`;
+  } catch (error) {
+    if (error instanceof NotPlain) error.path.push(`[${index}]`);
+    throw error;
   }
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) {
-    const kind = value.constructor?.name ?? 'object of a class';
-    throw new UserMistake(
-      `${path} is a ${kind}, which is not plain data; use an array or a plain object instead`,
+  return `${text}]`;
+}
+
+function textOfObject(object: object, depth: number): string {
+  if (!hasPlainPrototype(object))
+    throw new NotPlain(
+      `is a ${object.constructor?.name ?? 'object of a class'}, which is not plain data; use an array or a plain object instead`,
     );
-  }
-  const entries = value as Record<string, unknown>;
+  const keys = isExact ? Object.keys(object) : sortedKeys(object);
   let text = '{';
-  const names = Object.keys(entries);
-  for (const key of isToldApart ? names : names.sort()) {
-    if (text.length > 1) text += ',';
-    text += `${JSON.stringify(key)}:${canonical(entries[key], `${path}.${key}`)}`;
+  let index = 0;
+  try {
+    for (; index < keys.length; index++) {
+      const key = keys[index] as string;
+      if (index > 0) text += ',';
+      text += `${quoted(key)}:${textOf((object as Record<string, unknown>)[key], depth)}`;
+    }
+  } catch (error) {
+    if (error instanceof NotPlain) error.path.push(`.${keys[index]}`);
+    throw error;
   }
   return `${text}}`;
 }
 
-function zero(value: number): string {
-  return isToldApart && Object.is(value, -0) ? '-0' : '0';
+function hasPlainPrototype(object: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(object);
+  return prototype === Object.prototype || prototype === null;
 }
 
-/** Whether the text shows what equal plain data may differ in. */
-let isToldApart = false;
-
-/** Runs `work` with texts that tell data apart by the order of keys and by the sign of zero. */
-export function toldApart<T>(work: () => T): T {
-  return withTexts(true, work);
+/** Insertion sort for small objects, where it is several times faster than `Array.prototype.sort`. */
+function sortedKeys(object: object): readonly string[] {
+  const keys = Object.keys(object);
+  if (keys.length > 24) return keys.sort();
+  for (let next = 1; next < keys.length; next++) {
+    const key = keys[next] as string;
+    let at = next;
+    for (; at > 0 && (keys[at - 1] as string) > key; at--) keys[at] = keys[at - 1] as string;
+    keys[at] = key;
+  }
+  return keys;
 }
 
-/** Runs `work` with the usual texts, also within {@link toldApart}: a digest is the same everywhere. */
-export function asUsual<T>(work: () => T): T {
-  return withTexts(false, work);
+const quotedStrings = new Map<string, string>();
+
+/** `JSON.stringify` of a string, cached: a model uses the same few keys and names in every state. */
+function quoted(string: string): string {
+  let text = quotedStrings.get(string);
+  if (text === undefined) {
+    text = JSON.stringify(string);
+    if (quotedStrings.size >= 10_000) quotedStrings.clear();
+    if (string.length <= 64) quotedStrings.set(string, text);
+  }
+  return text;
 }
 
-function withTexts<T>(toldApartThere: boolean, work: () => T): T {
-  const before = isToldApart;
-  isToldApart = toldApartThere;
+/** Whether two values have the same canonical text, without building it. The second must be plain data. */
+export function isEqualData(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  if (Array.isArray(a) || Array.isArray(b)) {
+    if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false;
+    for (let index = 0; index < a.length; index++) if (!isEqualAt(a, b, index)) return false;
+    return true;
+  }
+  const keys = Object.keys(a);
+  if (!hasPlainPrototype(a) || keys.length !== Object.keys(b).length) return false;
+  for (const key of keys) if (!isEqualAt(a, b, key)) return false;
+  return true;
+}
+
+function isEqualAt(a: object, b: object, key: string | number): boolean {
+  const value = (a as Record<string, unknown>)[key];
+  if (!isEqualData(value, (b as Record<string, unknown>)[key])) return false;
+  // An absent key and a hole read as undefined too.
+  return value !== undefined || Object.hasOwn(a, key) === Object.hasOwn(b, key);
+}
+
+/** Whether canonical texts show the representation of data: key order and the sign of zero. */
+let isExact = false;
+
+export function hasExactKeys(): boolean {
+  return isExact;
+}
+
+/** Runs `work` with canonical texts that distinguish key orders and the sign of zero. */
+export function withExactKeys<T>(work: () => T): T {
+  return withKeys(true, work);
+}
+
+/** Runs `work` with sorted keys, even within {@link withExactKeys}: a digest must be the same everywhere. */
+export function withSortedKeys<T>(work: () => T): T {
+  return withKeys(false, work);
+}
+
+function withKeys<T>(exact: boolean, work: () => T): T {
+  const before = isExact;
+  isExact = exact;
   try {
     return work();
   } finally {
-    isToldApart = before;
+    isExact = before;
   }
 }
 
-/** Within {@link toldApart}, the places at which the value holds an object again that it holds already; else empty. */
+/** Within {@link withExactKeys}, the places at which the value holds an object again that it holds already; else empty. */
 export function sharedWithin(value: unknown): string {
-  return isToldApart ? sharedPlaces(value) : '';
+  return isExact ? sharedPlaces(value) : '';
 }
 
-/** A store for texts of objects: those of {@link toldApart} are others. */
+/** A store for texts of objects: those of {@link withExactKeys} are others. */
 export function textsOfObjects(): () => WeakMap<object, string> {
   const [usual, exact] = [new WeakMap<object, string>(), new WeakMap<object, string>()];
-  return () => (isToldApart ? exact : usual);
+  return () => (isExact ? exact : usual);
 }
 
 /**
  * Whether two values with the same canonical text are also alike in what it does not show: the order of keys, the sign
- * of zero, and which places hold one object. The first is immutable.
+ * of zero, and which places hold one object.
  */
 export function areAlike(a: unknown, b: unknown): boolean {
-  return isAlikeWithin(a, b) && (a === b || placesIn(a) === sharedPlaces(b));
-}
-
-function placesIn(value: unknown): string {
-  return typeof value === 'object' && value !== null ? sharedPlacesOf(value) : '';
+  return isAlikeWithin(a, b) && haveSameSharing(a, b);
 }
 
 /** The same without shared objects. */
 export function isAlikeWithin(a: unknown, b: unknown): boolean {
   if (a === b) return a !== 0 || Object.is(a, b);
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return true;
-  if (Array.isArray(a))
-    return a.every((one, index) => isAlikeWithin(one, (b as readonly unknown[])[index]));
-  const [names, others] = [Object.keys(a), Object.keys(b)];
-  return names.every(
-    (name, index) =>
-      name === others[index] &&
-      isAlikeWithin((a as Record<string, unknown>)[name], (b as Record<string, unknown>)[name]),
-  );
+  if (Array.isArray(a)) {
+    for (let index = 0; index < a.length; index++)
+      if (!isAlikeWithin(a[index], (b as readonly unknown[])[index])) return false;
+    return true;
+  }
+  const keys = Object.keys(a);
+  const otherKeys = Object.keys(b);
+  for (let index = 0; index < keys.length; index++)
+    if (keys[index] !== otherKeys[index]) return false;
+  for (const key of keys)
+    if (!isAlikeWithin((a as Record<string, unknown>)[key], (b as Record<string, unknown>)[key]))
+      return false;
+  return true;
 }
 
 const keys = textsOfObjects();

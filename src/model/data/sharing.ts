@@ -11,17 +11,31 @@ export function sharedPlaces(value: unknown): string {
   return hasTwins(value, new Set()) ? placesOfTwins(value) : '';
 }
 
-/** The same of an immutable owner, computed once. */
-export function sharedPlacesOf(owner: object, value: unknown = owner): string {
-  let places = known.get(owner);
-  if (places === undefined) {
-    places = sharedPlaces(value);
-    known.set(owner, places);
-  }
-  return places;
+/** Whether two equal values hold the same object at the same places. */
+export function haveSameSharing(a: unknown, b: unknown): boolean {
+  return (a === b || compareSharing(a, b, [], [])) ?? sharedPlaces(a) === sharedPlaces(b);
 }
 
-const known = new WeakMap<object, string>();
+/** Linear search is faster than a Map for the few objects of a typical state. */
+const maxListedObjects = 48;
+
+/** `inA` and `inB` list the objects so far, pairwise. Undefined if there are too many. */
+function compareSharing(a: unknown, b: unknown, inA: object[], inB: object[]): boolean | undefined {
+  if (!isObject(a) || !isObject(b)) return true;
+  const seen = inA.indexOf(a);
+  if (seen !== inB.indexOf(b)) return false;
+  if (seen >= 0) return true;
+  inB.push(b);
+  if (inA.push(a) > maxListedObjects) return undefined;
+  let isSame: boolean | undefined = true;
+  if (Array.isArray(a))
+    for (let index = 0; isSame === true && index < a.length; index++)
+      isSame = compareSharing(a[index], (b as readonly unknown[])[index], inA, inB);
+  else
+    for (const key in a)
+      isSame &&= compareSharing(a[key as keyof object], b[key as keyof object], inA, inB);
+  return isSame;
+}
 
 /** Whether the value holds an object twice. `met` gets all objects up to there. */
 function hasTwins(value: unknown, met: Set<object>): boolean {

@@ -104,9 +104,12 @@ export function searchable(system: AnyTransitionSystem): AnyTransitionSystem {
     wayOut: 'make new states from the given one alone: { ...state, count: state.count + 1 }',
   });
   const successors = steady((state: unknown, parameters: ParameterValues<ParameterSpecs>) => {
+    const given = next(frozen(state), parameters);
+    // The search freezes the states that it stores. Most successors are known already.
+    if (Array.isArray(given)) return given as readonly Successor<unknown>[];
     const all: Successor<unknown>[] = [];
     // Frozen one by one, since a generator may go on with a state that it has given.
-    for (const successor of next(state, parameters)) {
+    for (const successor of given) {
       frozen(successor.state);
       all.push(successor);
     }

@@ -19,7 +19,7 @@ export interface Keeping {
 }
 
 /** The same for one search of a check. */
-export interface KeptSearch {
+export interface SearchCheckpoint {
   /** What was kept; undefined where the search begins anew. */
   readonly from: Source | undefined;
   /** Where to write it; undefined where it is not wanted. `ending`: the budget that was spent. */
@@ -46,7 +46,7 @@ interface Told {
 /** About as many states are judged again. */
 const comparedStates = 1000;
 
-export function keepSearch<L, V>(parts: Parts<L, V>, queue: Queue, to: Sink): void {
+export function saveSearch<L, V>(parts: Parts<L, V>, queue: Queue, to: Sink): void {
   const { space, properties, judge, findings, fairness } = parts;
   const told: Told = {
     asked: formOf(properties),
@@ -56,18 +56,18 @@ export function keepSearch<L, V>(parts: Parts<L, V>, queue: Queue, to: Sink): vo
   };
   writeData(to, told);
   findings.writeTo(to);
-  space.keep?.(to);
+  space.save?.(to);
 }
 
-/** Reads what {@link keepSearch} wrote. `visit` is told of the first step of each label, in their order. */
-export function goOn<L, V>(parts: Parts<L, V>, from: Source, visit: Visit<L>): Queue {
+/** Reads what {@link saveSearch} wrote. `visit` is told of the first step of each label, in their order. */
+export function resumeSearch<L, V>(parts: Parts<L, V>, from: Source, visit: Visit<L>): Queue {
   const { space, properties, judge, findings, fairness } = parts;
   const { asked, queue, learnt, fairness: numbers } = readData(from) as Told;
   // It decides which lists follow.
   if (asked !== formOf(properties)) throw new HasChanged();
   if (numbers !== undefined) fairness.numbers?.learn(numbers);
   findings.readFrom(from);
-  space.goOn?.(from, findings.parents, visit);
+  space.resume?.(from, findings.parents, visit);
   judge.learn(learnt);
   const every = Math.ceil(space.size / comparedStates);
   for (let state = 0; state < space.size; state += every)

@@ -1,0 +1,105 @@
+/** The representations of the states of a transition system. An alternative must have the same successors and satisfy the same predicates. */
+import { areAlike, canonical, frozen, sharedWithin } from '../../model/data/plain-data.ts';
+import { withPredicates } from '../../model/system/predicates.ts';
+import type { Property } from '../../model/system/property.ts';
+import type { AnyTransitionSystem, Successor } from '../../model/system/transition-system.ts';
+import { type Audit, RepresentationMatters } from './audit.ts';
+import { Representations } from './representations.ts';
+
+/** A step of the search: the number of its target, which is negative outside the bounds of the system. */
+export interface NumberedStep {
+  readonly target: number;
+  /** Only needed if the system declares fairness by label. */
+  readonly label: string | undefined;
+}
+
+/** The states that a search has numbered. */
+export interface StateTable {
+  state(id: number): unknown;
+  /** A measure of the state's size. */
+  readonly sizeOf: (id: number) => number;
+  /** The steps from a state; undefined if it was not expanded. */
+  steps(id: number): readonly NumberedStep[] | undefined;
+  /** The number of a state, which is probably `expected`; undefined if it has none. */
+  find(state: unknown, expected: number | undefined): number | undefined;
+}
+
+interface StatePredicate {
+  readonly holds: (state: unknown) => boolean;
+  /** The result that decides nothing. The opposite result on the first representation is a real witness. */
+  readonly usual: boolean | undefined;
+}
+
+export function abstractRepresentations(
+  system: AnyTransitionSystem,
+  parameters: Readonly<Record<string, unknown>>,
+  table: StateTable,
+  audit: Audit,
+): Representations<unknown> {
+  const { ofStates, ofSteps } = predicatesOf(system.properties as readonly Property<unknown>[]);
+  const keyOfStep = ({ target, label }: NumberedStep): number | string =>
+    system.fairness === undefined ? target : `${target} ${label}`;
+
+  const numbered = (id: number, state: unknown, step: Successor<unknown>, likely?: number) => {
+    const target = table.find(step.state, likely);
+    if (target === undefined) throw new RepresentationMatters();
+    if (target < 0) return { target, label: step.label };
+    representations.note(target, step.state);
+    for (const allows of ofSteps)
+      if (!allows(state, step.state) && allows(table.state(id), table.state(target)))
+        throw new RepresentationMatters();
+    return { target, label: step.label };
+  };
+
+  const test = (id: number, state: unknown, hasSteps: boolean): void => {
+    frozen(state);
+    for (const { holds, usual } of ofStates) {
+      const result = holds(state);
+      if (result !== usual && result !== holds(table.state(id))) throw new RepresentationMatters();
+    }
+    if (!hasSteps) return;
+    const expected = table.steps(id);
+    audit.spend(1 + (expected?.length ?? 0));
+    if (expected === undefined) return;
+    const actual = [...system.next(state, parameters)].map((step, position) =>
+      numbered(id, state, step, expected[position]?.target),
+    );
+    if (!haveSameMembers(actual.map(keyOfStep), expected.map(keyOfStep)))
+      throw new RepresentationMatters();
+  };
+
+  const representations = new Representations<unknown>(audit, {
+    name: 'state',
+    sizeOf: table.sizeOf,
+    first: (id) => table.state(id),
+    isIdentical: areAlike,
+    keyOf: (state) => canonical(state) + sharedWithin(state),
+    test,
+  });
+  return representations;
+}
+
+function predicatesOf(properties: readonly Property<unknown>[]) {
+  const ofStates: StatePredicate[] = [];
+  const ofSteps: ((before: unknown, after: unknown) => boolean)[] = [];
+  for (const property of properties)
+    withPredicates<unknown, unknown>(property, {
+      ofState(holds) {
+        const isSafety = 'holds' in property && property.holds === holds;
+        ofStates.push({ holds, usual: isSafety ? property.kind === 'invariant' : undefined });
+        return holds;
+      },
+      ofStep(allows) {
+        ofSteps.push(allows);
+        return allows;
+      },
+    });
+  return { ofStates, ofSteps };
+}
+
+function haveSameMembers<T>(some: readonly T[], others: readonly T[]): boolean {
+  if (some.length === others.length && some.every((one, index) => one === others[index]))
+    return true;
+  const [own, other] = [new Set(some), new Set(others)];
+  return own.size === other.size && some.every((one) => other.has(one));
+}

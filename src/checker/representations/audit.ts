@@ -1,0 +1,155 @@
+/**
+ * The audit that follows a search. The search keeps one representation of each value and records the alternatives that it
+ * meets. The audit repeats the search's computations on those alternatives and expects the same results.
+ *
+ * If it tests all of them, merging was sound. But a record with n keys has up to n! representations, so the audit has a budget
+ * in proportion to the search, and beyond that it samples.
+ */
+import seedrandom from 'seedrandom';
+import { isUserMistake } from '../../model/data/errors.ts';
+import { breathe } from '../search/pace.ts';
+import { fairShare } from './fair-share.ts';
+
+/** Thrown when two representations of equal data behave differently. The check then restarts with exact keys. */
+export class RepresentationMatters extends Error {}
+
+/** The alternative representations of one value. */
+export interface Alternatives<T = unknown> {
+  readonly tested: T[];
+  readonly pending: T[];
+  /** Equal for values that look alike. The sample favours the rare kinds, such as the state in which all have voted. */
+  kind(): string;
+  /** Whether the representation differs from the first one and from all that were tested. */
+  isNew(representation: T): boolean;
+  /** Throws {@link RepresentationMatters} if a predicate, or with `hasSteps` also a step, gives another result. */
+  test(representation: T, hasSteps: boolean): void;
+}
+
+/** Steps that every audit may take: enough for all orders of five keys. The first half goes to random walks. */
+const minSteps = 1000;
+/** The share of the search's own steps that the audit may add. */
+const searchShare = 1 / 4;
+/** Pending alternatives beyond the first of each value. With more, no audit could be exhaustive, and they are dropped. */
+const maxSurplus = 2000;
+
+export class Audit {
+  /** False once a representation, or a combination of several, has been left untested. */
+  isExhaustive = true;
+  readonly random: () => number = seedrandom.alea('audit');
+  /** In the order of discovery, so the values near the initial state come first. */
+  readonly #values = new Set<Alternatives>();
+  #surplus = 0;
+  #budget = 0;
+  #tests = 0;
+  /** The values that got an alternative during the current step of a walk. */
+  #touched: Alternatives[] | undefined;
+
+  /** Whether the search has merged any two different representations. */
+  get hasAlternatives(): boolean {
+    return this.#values.size > 0;
+  }
+
+  add<T>(value: Alternatives<T>, representation: T): void {
+    const { pending } = value;
+    this.#touched?.push(value);
+    if (pending.length === 0) this.#values.add(value);
+    else if (this.#surplus >= maxSurplus && pending.length > 1) {
+      pending.pop();
+      this.isExhaustive = false;
+    } else this.#surplus++;
+    pending.push(representation);
+  }
+
+  /** Charges calls of the user's code to the budget. */
+  spend(steps: number): void {
+    this.#budget -= steps;
+    breathe(8 * steps);
+  }
+
+  /** Whether another combination of representations may be tested. If not, the audit is no longer exhaustive. */
+  mayContinue(): boolean {
+    if (this.#budget <= 0) this.isExhaustive = false;
+    return this.#budget > 0;
+  }
+
+  /** `searchSteps`: the cost of the search, in the unit of {@link spend}. */
+  run(searchSteps: number): void {
+    const total = minSteps + searchSteps * searchShare;
+    this.#budget = total;
+    this.#walkUntil(total - minSteps / 2);
+    const stepsPerTest = Math.max(1, (total - this.#budget) / this.#tests);
+    this.#sweep(this.#budget / stepsPerTest);
+    this.#walkUntil(0);
+    this.isExhaustive &&= [...this.#values].every((value) => !this.#takeNewest(value));
+  }
+
+  /** Follows random paths of alternatives to their ends. A breadth-first order would spend the budget on the first steps. */
+  #walkUntil(budgetLeft: number): void {
+    for (let isPending = true; isPending && this.#budget > budgetLeft; ) {
+      isPending = false;
+      for (const start of this.#values)
+        while (start.pending.length > 0 && this.#budget > budgetLeft) {
+          isPending = true;
+          this.#walkFrom(start, budgetLeft);
+        }
+    }
+  }
+
+  #walkFrom(start: Alternatives, budgetLeft: number): void {
+    for (let next = [start]; next.length > 0 && this.#budget > budgetLeft; ) {
+      const [value] = next.splice(Math.floor(this.random() * next.length), 1);
+      const touched: Alternatives[] = [];
+      this.#touched = touched;
+      if (this.#testNewest(value as Alternatives, true)) next = touched;
+      this.#touched = undefined;
+    }
+  }
+
+  /**
+   * Tests one alternative of every value that has none tested: its predicates in any case, and the steps of about `maxTests`
+   * values. The newest alternative is taken, since it descends from other alternatives and so differs most.
+   */
+  #sweep(maxTests: number): void {
+    const sizes = new Map<string, number>();
+    for (const value of this.#values)
+      if (value.tested.length === 0) sizes.set(value.kind(), (sizes.get(value.kind()) ?? 0) + 1);
+    const quota = fairShare([...sizes.values()], Math.max(0, maxTests));
+    if (Number.isFinite(quota)) this.isExhaustive = false;
+    for (const value of this.#values) {
+      if (value.tested.length > 0) continue;
+      const size = sizes.get(value.kind());
+      const hasSteps = size === undefined ? this.mayContinue() : this.random() * size < quota;
+      this.#testNewest(value, hasSteps);
+    }
+  }
+
+  /** False if there was nothing to test. */
+  #testNewest(value: Alternatives, hasSteps: boolean): boolean {
+    if (!this.#takeNewest(value)) return false;
+    this.#tests++;
+    auditing(() => value.test(value.tested.at(-1), hasSteps));
+    return true;
+  }
+
+  /** Moves the newest alternative that is no duplicate to the tested ones. False if there is none. */
+  #takeNewest(value: Alternatives): boolean {
+    while (value.pending.length > 0) {
+      if (value.pending.length > 1) this.#surplus--;
+      const representation = value.pending.pop();
+      if (value.isNew(representation)) return value.tested.push(representation) > 0;
+    }
+    return false;
+  }
+}
+
+/**
+ * Runs user code on an alternative representation. An error there is a difference in behaviour. If the representation is
+ * reachable, the exact search meets the error again and reports it with its path.
+ */
+export function auditing<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw isUserMistake(error) ? new RepresentationMatters() : error;
+  }
+}

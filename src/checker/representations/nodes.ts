@@ -1,0 +1,78 @@
+/** When two equal node states have the same representation, and when two lists of moves have the same effect. */
+import { isAlikeWithin, isEqualData } from '../../model/data/plain-data.ts';
+import { haveSameSharing } from '../../model/data/sharing.ts';
+import { comparedObjects, type ProcessState } from '../../model/machine/local-step.ts';
+import type { NodeState } from '../../model/node/node.ts';
+import type { ActingMove, LocalMoves, Move } from '../states/move.ts';
+
+export function areNodesIdentical(a: NodeState, b: NodeState): boolean {
+  return (
+    a.running.every(({ state }, position) => {
+      const other = b.running[position]?.state;
+      return other !== undefined && (state === other || areProcessesIdentical(state, other));
+    }) &&
+    isAlikeWithin(a.disk, b.disk) &&
+    isAlikeWithin(a.agenda, b.agenda) &&
+    isAlikeWithin(a.inputs, b.inputs)
+  );
+}
+
+function areProcessesIdentical(a: ProcessState, b: ProcessState): boolean {
+  return (
+    isAlikeWithin(a.snapshot.context, b.snapshot.context) &&
+    isAlikeWithin(a.snapshot.output, b.snapshot.output) &&
+    isAlikeWithin(a.timers, b.timers) &&
+    haveSameSharing(comparedObjects(a), comparedObjects(b))
+  );
+}
+
+/**
+ * Compares moves by their effect. A broadcast to `Object.keys(peers)` sends in key order, but that order only matters within
+ * one queue. (It also decides what a crash between two sends keeps, which shows in the interrupted moves.)
+ */
+export class MoveComparison {
+  readonly #queueOf: (envelope: number) => number;
+
+  /** `queueOf`: a number that is equal for two envelopes if the network keeps them in order. */
+  constructor(queueOf: (envelope: number) => number) {
+    this.#queueOf = queueOf;
+  }
+
+  readonly acting = (a: readonly ActingMove[], b: readonly ActingMove[]): boolean =>
+    pairwise(a, b, this.#acting);
+
+  readonly local = (a: LocalMoves, b: LocalMoves): boolean =>
+    a.ready === b.ready &&
+    actingFields.every((field) => this.acting(a[field], b[field])) &&
+    pairwise(
+      a.expirations,
+      b.expirations,
+      (one, other) =>
+        this.#acting(one.move, other.move) &&
+        isEqualData(one.suspects?.toSorted(), other.suspects?.toSorted()),
+    ) &&
+    a.crash?.next === b.crash?.next &&
+    a.loseDisk?.next === b.loseDisk?.next;
+
+  readonly #acting = (a: ActingMove, b: ActingMove): boolean =>
+    this.#move(a.whole, b.whole) && pairwise(a.interrupted, b.interrupted, this.#move);
+
+  readonly #move = (a: Move, b: Move): boolean =>
+    a.next === b.next &&
+    a.marks === b.marks &&
+    isEqualData(a.label, b.label) &&
+    isEqualData(a.armed.toSorted(), b.armed.toSorted()) &&
+    isEqualData(this.#sendsOf(a), this.#sendsOf(b));
+
+  #sendsOf({ sends, times }: Move): readonly (readonly [envelope: number, times: number])[] {
+    return sends
+      .map((envelope, position) => [envelope, times?.[position] ?? 1] as const)
+      .sort(([a], [b]) => this.#queueOf(a) - this.#queueOf(b));
+  }
+}
+
+const actingFields = ['steps', 'operations', 'lostForces', 'failedWrites', 'restarts'] as const;
+
+function pairwise<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
+  return a.length === b.length && a.every((one, index) => isSame(one, b[index] as T));
+}

@@ -1,0 +1,182 @@
+/**
+ * The audit of predicates on a system of machines. Each recorded evaluation is repeated with the nodes, the observer and the
+ * messages that it read in other representations, in combination.
+ */
+import type { RoutedEnvelope } from '../../model/node/node.ts';
+import { StateView } from '../../model/relation/state-view.ts';
+import type { View } from '../../model/system/view.ts';
+import { breathe } from '../search/pace.ts';
+import type { Columns, Parts } from '../states/columns.ts';
+import { type Evaluation, Evaluations } from '../states/evaluations.ts';
+import type { Question } from '../states/question.ts';
+import type { Questions } from '../states/questions.ts';
+import { type Audit, auditing, RepresentationMatters } from './audit.ts';
+import { fairShare } from './fair-share.ts';
+import type { Representations } from './representations.ts';
+
+export interface AuditedSpace {
+  readonly columns: Columns;
+  readonly questions: Questions;
+  /** Visits every stored state, or every step between them. Undefined if states are not stored. */
+  readonly scan: ((isOfSteps: boolean, visit: VisitRows) => void) | undefined;
+}
+
+export type VisitRows = (rows: () => Pick<Evaluation, 'before' | 'after'>) => void;
+
+/** A part of a state that has alternatives. */
+interface Slot {
+  readonly name: string;
+  readonly alternatives: readonly unknown[];
+}
+
+/** Gives the representation of a part: the search's own, or one of the slot's alternatives. */
+type Choice = (slot: Slot, first: unknown) => unknown;
+
+/** Evaluations that each predicate may spend beyond one for each recorded evaluation. */
+const extraEvaluations = 1000;
+
+export function auditPredicates(space: AuditedSpace, audit: Audit): void {
+  for (const evaluations of space.columns.evaluations) {
+    if (auditing(() => repeat(space, evaluations, audit)) === 'same reads') continue;
+    // A short circuit hid the other reads from the search, so one evaluation does not stand for all states with its reads.
+    if (space.scan === undefined) throw new RepresentationMatters();
+    const { predicate, isOfSteps } = evaluations;
+    const all = new Evaluations(predicate, isOfSteps);
+    space.scan(isOfSteps, (rows) =>
+      all.offer(() => {
+        const { before, after } = rows();
+        const result = predicate(...viewsOf(space, { before, after, reads: undefined }, asIs));
+        return { before, after, reads: undefined, result };
+      }),
+    );
+    auditing(() => repeat(space, all, audit));
+  }
+}
+
+function repeat(
+  space: AuditedSpace,
+  { predicate, entries, isComplete }: Evaluations,
+  audit: Audit,
+): 'same reads' | 'other reads' {
+  const cases = entries
+    .map((entry) => ({ entry, slots: slotsOf(space, entry) }))
+    .filter(({ slots }) => slots.length > 0);
+  if (!isComplete) audit.isExhaustive = false;
+  const counts = cases.map(({ slots }) => combinationsOf(slots));
+  const quota = Math.floor(fairShare(counts, extraEvaluations + cases.length));
+  for (const [position, { entry, slots }] of cases.entries()) {
+    const count = counts[position] as number;
+    if (count > quota) audit.isExhaustive = false;
+    for (let round = 0; round < Math.min(count, quota); round++) {
+      breathe(8);
+      const picks = count <= quota ? nthCombination(slots, round + 1) : sample(slots, round, audit);
+      const choice: Choice = ({ name, alternatives }, first) => {
+        const pick = picks.get(name) ?? 0;
+        return pick === 0 ? first : alternatives[pick - 1];
+      };
+      const reads = new Set<Question | undefined>();
+      const views = viewsOf(space, entry, choice, (question) => reads.add(question));
+      if (predicate(...views) !== entry.result) throw new RepresentationMatters();
+      if (![...reads].every((question) => wasRead(space, entry, question))) return 'other reads';
+    }
+  }
+  return 'same reads';
+}
+
+const asIs: Choice = (_, first) => first;
+
+function slotsOf(space: AuditedSpace, entry: Evaluation): readonly Slot[] {
+  const slots: Slot[] = [];
+  const collect: Choice = (slot, first) => {
+    if (!slots.some(({ name }) => name === slot.name)) slots.push(slot);
+    return first;
+  };
+  partsOf(space, entry, 0, collect);
+  if (entry.before !== entry.after) partsOf(space, entry, 1, collect);
+  return slots;
+}
+
+type Rows = Omit<Evaluation, 'result'>;
+
+function viewsOf(
+  space: AuditedSpace,
+  entry: Rows,
+  choice: Choice,
+  onRead?: (question: Question | undefined) => void,
+): [before: View, after: View] {
+  const viewOf = (side: 0 | 1): View => {
+    const row = side === 0 ? entry.before : entry.after;
+    const state = space.columns.state(row, partsOf(space, entry, side, choice));
+    const view = new StateView(space.columns.instance, state);
+    return onRead && entry.reads ? space.questions.view(view, side, onRead) : view;
+  };
+  const before = viewOf(0);
+  return [before, entry.before === entry.after ? before : viewOf(1)];
+}
+
+/** The parts of one of the evaluation's states, each in the chosen representation if the predicate read it. */
+function partsOf(
+  { columns, questions }: AuditedSpace,
+  { before, after, reads }: Rows,
+  side: 0 | 1,
+  choice: Choice,
+): Parts {
+  const { moves } = columns;
+  const row = side === 0 ? before : after;
+  const chosen = <T>(kind: number | 'message', of: Representations<T>, id: number): T => {
+    const alternatives = of.tested(id);
+    if (alternatives.length === 0) return of.first(id);
+    // A value that a step leaves unchanged has the same representation before and after it.
+    const name = `${kind} ${id} ${of.changesInPlace ? side : ''}`;
+    return choice({ name, alternatives }, of.first(id)) as T;
+  };
+  const part = <T>(column: number, of: Representations<T>): T =>
+    (reads?.includes(questions.whole(side, column)) ?? true)
+      ? chosen(column, of, row[column] as number)
+      : of.first(row[column] as number);
+  const nodes = moves.nodeRepresentations.map((of, index) => part(index, of));
+  const observed = part(columns.observed, moves.observedStates.representations);
+  // Only a predicate without a decision tree reads messages.
+  if (reads !== undefined) return { nodes, observed, envelopes: moves.envelopes };
+  const envelopes: RoutedEnvelope[] = [];
+  for (const id of columns.inFlight(row))
+    envelopes[id] = chosen('message', moves.envelopeRepresentations, id);
+  return { nodes, observed, envelopes };
+}
+
+function wasRead({ questions }: AuditedSpace, { reads }: Evaluation, question?: Question): boolean {
+  if (question === undefined || reads === undefined) return false;
+  return (
+    reads.includes(question) || reads.includes(questions.whole(question.side, question.column))
+  );
+}
+
+/** The number of combinations other than that of the search. */
+function combinationsOf(slots: readonly Slot[]): number {
+  return slots.reduce((product, { alternatives }) => product * (alternatives.length + 1), 1) - 1;
+}
+
+/** By slot name: 0 for the search's representation, else the position of an alternative, from 1. */
+type Picks = ReadonlyMap<string, number>;
+
+function nthCombination(slots: readonly Slot[], number: number): Picks {
+  let rest = number;
+  return new Map(
+    slots.map(({ name, alternatives }) => {
+      const pick = rest % (alternatives.length + 1);
+      rest = Math.floor(rest / (alternatives.length + 1));
+      return [name, pick];
+    }),
+  );
+}
+
+/** The slots take turns to go through their alternatives; the others are drawn at random. */
+function sample(slots: readonly Slot[], round: number, { random }: Audit): Picks {
+  const first = Math.floor(random() * slots.length);
+  return new Map(
+    slots.map(({ name, alternatives: { length } }, position) => [
+      name,
+      position === first ? 1 + (round % length) : Math.floor(random() * (length + 1)),
+    ]),
+  );
+}

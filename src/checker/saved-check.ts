@@ -1,0 +1,84 @@
+/** A check that stops early can be saved and resumed: the results of its finished searches, and a checkpoint of the last one. */
+import { UserMistake } from '../model/data/errors.ts';
+import type { Timing } from '../model/system/property.ts';
+import type { CheckResult, LegalOptions } from './check-contract.ts';
+import type { LostContext } from './lost-contexts.ts';
+import { readData, writeData } from './rows/stored-words.ts';
+import type { Keeping, SearchCheckpoint } from './search/checkpoint.ts';
+import type { SearchMode } from './search-mode.ts';
+
+/** What a search needs to resume, beside its states. */
+export interface SavedSettings {
+  readonly mode: Pick<SearchMode, 'hasExactKeys' | 'mayReduce'>;
+  /** Warnings that the resumed search might not find again. */
+  readonly lost: readonly LostContext[];
+}
+
+interface Header {
+  /** The results of the searches that were finished. */
+  readonly done: readonly CheckResult[];
+  readonly settings: SavedSettings;
+}
+
+/** The searches of one check, one for each number of message copies. */
+export class SavedCheck {
+  readonly #keeping: Keeping | undefined;
+  readonly #saved: Header | undefined;
+  readonly #done: CheckResult[] = [];
+  #isWritten = false;
+
+  constructor(keeping: Keeping | undefined) {
+    this.#keeping = keeping;
+    this.#saved = keeping?.from && (readData(keeping.from()) as Header);
+  }
+
+  /** The result of the next search, which may have been saved. */
+  next(search: () => CheckResult): CheckResult {
+    const result = this.#saved?.done[this.#done.length] ?? search();
+    this.#done.push(result);
+    return result;
+  }
+
+  /** The settings of the saved search, if it is the next one. */
+  get resumed(): SavedSettings | undefined {
+    return this.#saved?.done.length === this.#done.length ? this.#saved.settings : undefined;
+  }
+
+  /** `hasWholeBudget`: whether the search's limit on states is that of the whole check. */
+  checkpoint(settings: SavedSettings, hasWholeBudget: boolean): SearchCheckpoint | undefined {
+    const keeping = this.#keeping;
+    if (keeping === undefined) return undefined;
+    const { hasExactKeys, mayReduce } = settings.mode;
+    const saved = this.resumed?.mode;
+    const isSameMode = saved?.hasExactKeys === hasExactKeys && saved.mayReduce === mayReduce;
+    const from = isSameMode ? keeping.from?.() : undefined;
+    if (from !== undefined) readData(from);
+    return {
+      from,
+      to: (spent) => {
+        if (this.#isWritten || (spent === 'states' && !hasWholeBudget)) return undefined;
+        this.#isWritten = true;
+        const to = keeping.to();
+        const mode = { hasExactKeys, mayReduce };
+        writeData(to, { done: this.#done, settings: { ...settings, mode } } satisfies Header);
+        return to;
+      },
+    };
+  }
+}
+
+/** Throws a {@link UserMistake} for a check that cannot be saved. */
+export function validateSavable(
+  { symmetry, store, order, counterexamples }: LegalOptions,
+  timing: Timing,
+): void {
+  if (timing === 'timed') throw cannotBeSaved('its timing is timed');
+  if (symmetry === true) throw cannotBeSaved('it counts states up to exchanges of nodes');
+  if (store === 'fingerprints') throw cannotBeSaved('it keeps fingerprints instead of states');
+  if (order === 'depth-first') throw cannotBeSaved('it goes depth-first');
+  if (counterexamples > 1) throw cannotBeSaved('it looks for several counterexamples');
+}
+
+export function cannotBeSaved(reason: string): UserMistake {
+  return new UserMistake(`this check cannot be stopped and go on later, since ${reason}`);
+}

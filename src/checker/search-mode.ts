@@ -1,0 +1,72 @@
+/** The settings of a search that can change when a check restarts, and the loop that restarts it. */
+import { UserMistake } from '../model/data/errors.ts';
+import { withExactKeys } from '../model/data/plain-data.ts';
+import { CoreIsFull } from './core/instance.ts';
+import { RepresentationMatters } from './representations/audit.ts';
+import { OrderCounts } from './symmetry/renaming.ts';
+
+/** A search starts with the fastest settings, and gives up one whenever it finds that the model needs it to. */
+export interface SearchMode {
+  /** Whether states that differ only in key order or object identity are distinguished. */
+  readonly hasExactKeys: boolean;
+  /** Whether dominated steps may be skipped; see states/reduction.ts. */
+  readonly mayReduce: boolean;
+  /** Whether the WebAssembly core may be used. It has four gigabytes at most, and the process may have more. */
+  readonly mayUseCore: boolean;
+  /** Under symmetry reduction: the paths of the arrays that are sequences. All others are sets. */
+  readonly sequences: readonly string[];
+}
+
+/** Thrown by a reduced search in which a predicate can distinguish the steps that were skipped. */
+export class ReductionIsVisible extends Error {}
+
+interface Options {
+  readonly exactKeyOrder?: boolean | undefined;
+  readonly reduce?: boolean | undefined;
+  readonly symmetry?: boolean | undefined;
+}
+
+/** Runs `search` until one mode gives a result. `saved`: the mode of a saved search that is resumed. */
+export function withRestarts<T>(
+  system: string,
+  options: Options,
+  search: (mode: SearchMode) => T,
+  saved?: Partial<SearchMode>,
+): T {
+  let mode: SearchMode = {
+    hasExactKeys: options.exactKeyOrder ?? false,
+    mayReduce: options.reduce ?? true,
+    mayUseCore: true,
+    sequences: [],
+    ...saved,
+  };
+  for (;;) {
+    if (mode.hasExactKeys) rejectSymmetry(system, options);
+    try {
+      return mode.hasExactKeys ? withExactKeys(() => search(mode)) : search(mode);
+    } catch (error) {
+      mode = modeAfter(error, mode);
+    }
+  }
+}
+
+/** Each restart gives up one setting for good, so the loop ends. Any other error is thrown again. */
+function modeAfter(error: unknown, mode: SearchMode): SearchMode {
+  if (error instanceof RepresentationMatters && !mode.hasExactKeys)
+    return { ...mode, hasExactKeys: true };
+  if (error instanceof ReductionIsVisible && mode.mayReduce) return { ...mode, mayReduce: false };
+  if (error instanceof CoreIsFull && mode.mayUseCore) return { ...mode, mayUseCore: false };
+  if (error instanceof OrderCounts && !mode.sequences.includes(error.place))
+    return { ...mode, sequences: [...mode.sequences, error.place] };
+  throw error;
+}
+
+/** Renaming nodes changes the order of keys, so symmetry reduction cannot be combined with exact keys. */
+function rejectSymmetry(system: string, { symmetry, exactKeyOrder }: Options): void {
+  if (symmetry !== true) return;
+  throw new UserMistake(
+    exactKeyOrder === true
+      ? 'symmetry reduction renames keys, so it cannot be combined with exact key order; leave out one of them'
+      : `"${system}" cannot be checked up to exchanges: it depends on the order of keys in an object, on the sign of zero, or on whether two fields hold the same object; keep a list where the order matters, compare objects by an id, or leave out symmetry`,
+  );
+}

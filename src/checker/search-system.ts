@@ -1,0 +1,120 @@
+/** One search of a system of machines, in one mode. */
+import { UserMistake } from '../model/data/errors.ts';
+import { describeDecision } from '../model/relation/decision.ts';
+import { isTemporal, type Property } from '../model/system/property.ts';
+import { type LegalOptions, searchOptions } from './check-contract.ts';
+import { systemSpace } from './core/core-space.ts';
+import type { FullQuestion } from './question.ts';
+import type { SearchCheckpoint } from './search/checkpoint.ts';
+import { decisionClasses } from './search/fairness.ts';
+import { type SearchResult, search } from './search/search.ts';
+import { decisionShape } from './search/shapes.ts';
+import type { Decisions } from './search/space.ts';
+import { ReductionIsVisible, type SearchMode } from './search-mode.ts';
+import { rememberingProperty } from './states/answers.ts';
+import { endedBy } from './states/ended-timers.ts';
+import { hasDominatedSteps, tellsCopiesApart } from './states/reduction.ts';
+import { SystemSpace } from './states/system-space.ts';
+import { type CutsAsWays, isCutShort, withWaysCompared } from './symmetry/check-symmetric.ts';
+import { Names } from './symmetry/renaming.ts';
+import type { SymmetricSets } from './symmetry/symmetric-sets.ts';
+import { timedSpace } from './timed/timed-space.ts';
+
+export interface SystemSearch {
+  readonly question: FullQuestion;
+  readonly properties: readonly Property[];
+  readonly options: LegalOptions;
+  readonly mode: SearchMode;
+  readonly symmetry: SymmetricSets | undefined;
+  /** Where the search is saved and resumed from. */
+  readonly checkpoint: () => SearchCheckpoint | undefined;
+  /** Receives each space that is opened. The caller closes them. */
+  readonly opened: SystemSpace[];
+}
+
+export interface SearchedSystem {
+  readonly space: SystemSpace;
+  readonly result: SearchResult<Decisions>;
+  readonly isReduced: boolean;
+  readonly hasAddedPrefixes: boolean;
+}
+
+export function searchSystem(request: SystemSearch): SearchedSystem {
+  const { question, properties, symmetry } = request;
+  return symmetry === undefined
+    ? searchOnce(request, 'taken')
+    : withWaysCompared(question.instance.system.name, properties, (cuts) =>
+        searchOnce(request, cuts),
+      );
+}
+
+/** What the fairness of decisions depends on. */
+export function fairnessSettings({ instance, scope, timing }: FullQuestion) {
+  return { network: instance.network, isLossy: scope.loss, isTimed: timing === 'timed' };
+}
+
+function searchOnce(request: SystemSearch, cuts: CutsAsWays): SearchedSystem {
+  const { question, properties, options, mode } = request;
+  const { instance, beginning } = question;
+  // On an infinite execution losing a message and never delivering it differ, so the reduction is not for liveness.
+  const isReduced =
+    mode.mayReduce && !properties.some(isTemporal) && hasDominatedSteps(instance, question);
+  const space = spaceOf(request, isReduced);
+  request.opened.push(space);
+  let distinguishesCopies = false;
+  const isReductionVisible = (): boolean =>
+    isReduced && (distinguishesCopies || space.questions.sawMessages);
+  const cached = properties.map((property) => {
+    const withTrees = rememberingProperty(space.questions, property);
+    return space.symmetry?.invariance.property(withTrees) ?? withTrees;
+  });
+  const result = search(space, cached, {
+    ...searchOptions(options, decisionShape(instance), describeStep),
+    isFutile: isReductionVisible,
+    checkpoint: 'save' in space ? request.checkpoint() : undefined,
+    forbids(property, label: Decisions) {
+      if (property.kind !== 'alwaysPossible' || property.without === undefined) return false;
+      if (cuts === 'not taken' && label.some(isCutShort)) return true;
+      const { without } = property;
+      space.symmetry?.compareWithout(property.name, without, label);
+      if (isReduced && label.some((decision) => tellsCopiesApart(without, decision)))
+        distinguishesCopies = true;
+      return label.some(without);
+    },
+    fairness: decisionClasses({ ...fairnessSettings(question), endedBy }),
+    owed: beginning?.owes,
+  });
+  if (isReductionVisible()) throw new ReductionIsVisible();
+  return { space, result, isReduced, hasAddedPrefixes: space.symmetry?.hasAddedPrefixes ?? false };
+}
+
+function spaceOf(
+  { question, options, mode, symmetry }: SystemSearch,
+  reduce: boolean,
+): SystemSpace {
+  const { instance, timing, scope, bounds, beginning } = question;
+  const { store, order, threads = 1 } = options;
+  if (bounds !== undefined) {
+    if (store === 'fingerprints')
+      throw new UserMistake(
+        'under timed timing states are kept exactly; leave out the fingerprints',
+      );
+    return timedSpace(instance, scope, bounds);
+  }
+  const names = symmetry && new Names(symmetry, instance.system.name, new Set(mode.sequences));
+  const settings = {
+    scope,
+    timing,
+    reduce,
+    store,
+    order,
+    threads,
+    beginning,
+    ...(names && { names }),
+  };
+  return mode.mayUseCore ? systemSpace(instance, settings) : new SystemSpace(instance, settings);
+}
+
+function describeStep(label: Decisions): string {
+  return label.length === 0 ? 'a tick' : label.map(describeDecision).join(', ');
+}

@@ -1,0 +1,165 @@
+/**
+ * Numbers for plain data, equal values alike. A hash and a structural comparison are several times faster than a canonical
+ * text, which sorts keys and builds a string for every successor, and they need no memory beyond the values themselves.
+ */
+import { isPlain } from '../../model/data/data-numbers.ts';
+import {
+  areAlike,
+  canonical,
+  hasExactKeys,
+  isEqualData,
+  sharedWithin,
+} from '../../model/data/plain-data.ts';
+import { Integers } from '../rows/integers.ts';
+
+/** Data that nests more deeply is left to `canonical`, which also detects cycles. */
+const maxDepth = 64;
+const maxCachedStrings = 10_000;
+
+export class DataIndex {
+  /** By number. */
+  readonly values: unknown[] = [];
+  readonly #what: string;
+  readonly #isExact = hasExactKeys();
+  readonly #hashes = new Integers();
+  readonly #sizes = new Integers();
+  /** Open addressing: 0 for a free slot, else a number plus 1. At most half full. */
+  #slots = new Int32Array(1024);
+  readonly #stringHashes = new Map<string, number>();
+  /** The size of the value that was hashed last. */
+  #size = 0;
+
+  /** `what` names a value in the error for one that is not plain data. */
+  constructor(what: string) {
+    this.#what = what;
+  }
+
+  /** The number of the value, which is added if it is new. */
+  add(value: unknown): number {
+    const hash = this.#hashOf(value);
+    const slot = this.#slotOf(value, hash);
+    if (this.#slots[slot] !== 0) return (this.#slots[slot] as number) - 1;
+    this.#hashes.push(hash);
+    this.#sizes.push(this.#size);
+    this.#slots[slot] = this.values.push(value);
+    if (2 * this.values.length > this.#slots.length) this.#grow();
+    return this.values.length - 1;
+  }
+
+  find(value: unknown): number | undefined {
+    const entry = this.#slots[this.#slotOf(value, this.#hashOf(value))] as number;
+    return entry === 0 ? undefined : entry - 1;
+  }
+
+  isEqual(value: unknown, number: number): boolean {
+    const known = this.values[number];
+    return isEqualData(value, known) && (!this.#isExact || areAlike(known, value));
+  }
+
+  /** A measure of a value's size: its parts, and the characters of its strings and booleans. */
+  sizeOf(number: number): number {
+    return this.#sizes.at(number);
+  }
+
+  /** The slot of the value, or the free one where it belongs. */
+  #slotOf(value: unknown, hash: number): number {
+    const mask = this.#slots.length - 1;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const number = (this.#slots[slot] as number) - 1;
+      if (number < 0 || (this.#hashes.at(number) === hash && this.isEqual(value, number)))
+        return slot;
+    }
+  }
+
+  #grow(): void {
+    const slots = new Int32Array(4 * this.#slots.length);
+    const mask = slots.length - 1;
+    for (let number = 0; number < this.values.length; number++) {
+      let slot = this.#hashes.at(number) & mask;
+      while (slots[slot] !== 0) slot = (slot + 1) & mask;
+      slots[slot] = number + 1;
+    }
+    this.#slots = slots;
+  }
+
+  #hashOf(value: unknown): number {
+    this.#size = 0;
+    // With exact keys many values differ only in what the structural hash ignores.
+    const hash = this.#isExact ? undefined : this.#hash(value, 0);
+    return hash ?? hashOfString(canonical(value, this.#what) + sharedWithin(value));
+  }
+
+  /** Undefined for unusual data, which may not be plain. */
+  #hash(value: unknown, depth: number): number | undefined {
+    this.#size++;
+    switch (typeof value) {
+      case 'string':
+        this.#size += value.length;
+        return this.#hashOfString(value);
+      case 'number':
+        if ((value | 0) === value) return mix(value | 0, 1);
+        return Number.isFinite(value) ? hashOfString(String(value)) : undefined;
+      case 'boolean':
+        if (!value) this.#size++;
+        return value ? 2 : 3;
+      case 'undefined':
+        return 4;
+      case 'object':
+        if (value === null) return 5;
+        if (depth > maxDepth) return undefined;
+        return Array.isArray(value)
+          ? this.#hashOfArray(value, depth + 1)
+          : this.#hashOfObject(value, depth + 1);
+      default:
+        return undefined;
+    }
+  }
+
+  #hashOfArray(array: readonly unknown[], depth: number): number | undefined {
+    let hash = 6;
+    for (let index = 0; index < array.length; index++) {
+      const element = this.#hash(array[index], depth);
+      if (element === undefined) return undefined;
+      hash = mix(hash, element);
+    }
+    return hash;
+  }
+
+  /** A sum over the fields, so that their order does not matter. */
+  #hashOfObject(object: object, depth: number): number | undefined {
+    if (!isPlain(object)) return undefined;
+    let sum = 0;
+    for (const key of Object.keys(object)) {
+      const field = this.#hash((object as Record<string, unknown>)[key], depth);
+      if (field === undefined) return undefined;
+      sum = (sum + mix(this.#hashOfString(key), field)) | 0;
+    }
+    return mix(sum, 7);
+  }
+
+  #hashOfString(string: string): number {
+    if (string.length <= 8) return hashOfString(string);
+    let hash = this.#stringHashes.get(string);
+    if (hash === undefined) {
+      hash = hashOfString(string);
+      if (this.#stringHashes.size < maxCachedStrings) this.#stringHashes.set(string, hash);
+    }
+    return hash;
+  }
+}
+
+/** FNV-1a. */
+function hashOfString(string: string): number {
+  let hash = 0x811c_9dc5 | 0;
+  for (let index = 0; index < string.length; index++)
+    hash = Math.imul(hash ^ string.charCodeAt(index), 0x0100_0193);
+  return mix(hash, 0);
+}
+
+/** Combines two hashes, with the finaliser of MurmurHash3. The result has 31 bits, so that it is never boxed. */
+function mix(a: number, b: number): number {
+  let hash = (Math.imul(a, 0x9e37_79b1) + b) | 0;
+  hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
+  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
+  return (hash ^ (hash >>> 16)) >> 1;
+}

@@ -1,0 +1,44 @@
+/**
+ * The states on which a predicate was really evaluated. Its decision tree derives every other result from these, so they are
+ * the states to use when the predicate has to be tested again: on other representations, or after a saved search is loaded.
+ */
+import type { View } from '../../model/system/view.ts';
+import type { Question } from './question.ts';
+
+export interface Evaluation {
+  /** The rows of the state before and after a step; the same row twice for a predicate on one state. */
+  readonly before: Int32Array;
+  readonly after: Int32Array;
+  /** What the predicate read; undefined if it may have read anything. */
+  readonly reads: readonly Question[] | undefined;
+  readonly result: unknown;
+}
+
+const maxEntries = 1 << 16;
+
+export class Evaluations {
+  readonly predicate: (before: View, after: View) => unknown;
+  readonly isOfSteps: boolean;
+  entries: Evaluation[] = [];
+  #offered = 0;
+  /** One in this many evaluations is kept. It doubles whenever the list is full. */
+  #stride = 1;
+
+  constructor(predicate: (before: View, after: View) => unknown, isOfSteps: boolean) {
+    this.predicate = predicate;
+    this.isOfSteps = isOfSteps;
+  }
+
+  /** Whether every evaluation was kept. */
+  get isComplete(): boolean {
+    return this.#stride === 1;
+  }
+
+  /** `evaluation` is called only if it is kept. */
+  offer(evaluation: () => Evaluation): void {
+    if (this.#offered++ % this.#stride !== 0) return;
+    if (this.entries.push(evaluation()) < maxEntries) return;
+    this.entries = this.entries.filter((_, index) => index % 2 === 0);
+    this.#stride *= 2;
+  }
+}

@@ -1,0 +1,27 @@
+/** One read of a predicate: a function of one column of a state, with its results cached by column value. */
+export class Question {
+  /** 0; for the later state of a step 1. */
+  readonly side: 0 | 1;
+  readonly column: number;
+  /** What is asked, for people. */
+  readonly text: string;
+  readonly #answer: (value: number) => number;
+  readonly #known: (number | undefined)[] = [];
+
+  constructor(side: 0 | 1, column: number, text: string, answer: (value: number) => number) {
+    this.side = side;
+    this.column = column;
+    this.text = text;
+    this.#answer = answer;
+  }
+
+  /** The answer for a value of the column, as a small number. */
+  of(value: number): number {
+    let answer = this.#known[value];
+    if (answer === undefined) {
+      answer = this.#answer(value);
+      this.#known[value] = answer;
+    }
+    return answer;
+  }
+}
