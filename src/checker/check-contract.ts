@@ -66,6 +66,11 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    */
   readonly exactKeyOrder?: boolean;
   /**
+   * After `holds`, take a few random walks in the same scope that share no cache with the search, and report a violation
+   * that they find. Not under timed timing. Default false; the `check` command always does.
+   */
+  readonly randomWalks?: boolean;
+  /**
    * What is kept of a visited state: `exact`, all of it, or `fingerprints`, 64 bits that two states may
    * share, in which case one of them is left out; {@link CheckResult.omission} has the odds. Default exact.
    */
@@ -103,6 +108,7 @@ export const checkOptionFields: FieldsOf<CheckOptions> = {
   reduce: true,
   symmetry: true,
   exactKeyOrder: true,
+  randomWalks: true,
   store: true,
   order: true,
   threads: true,
@@ -155,6 +161,12 @@ export interface CheckResult {
   readonly keyOrder?: 'exact' | 'sampled';
   /** What the verdict takes for granted beyond its scope, timing and fairness. Absent if nothing. */
   readonly assumptions?: readonly string[];
+  /** The random walks after the search. `violated` names a property that a walk violated although the search did not. */
+  readonly randomWalks?: {
+    readonly count: number;
+    readonly steps: number;
+    readonly violated?: string;
+  };
   /** Of fingerprints: the odds that some state was taken for another and so left out, about n²/2⁶⁵. */
   readonly omission?: number;
   /** In which order states were expanded: only breadth-first are counterexamples shortest. */
@@ -223,7 +235,8 @@ export function growthIn(
 export function summary<L>(result: SearchResult<L>) {
   let verdict: Verdict = 'holds';
   for (const property of result.verdicts) verdict = worse(verdict, property.verdict);
-  if (!result.complete) verdict = worse(verdict, 'unknown');
+  // A search without properties has counted states, but shown nothing.
+  if (!result.complete || result.verdicts.length === 0) verdict = worse(verdict, 'unknown');
   const { complete, distinct, generated, depth, levels, outside, bounds, keyOrder } = result;
   const counts = { verdict, complete, distinct, generated, depth, levels, outside, bounds };
   if (keyOrder === 'exact') return { ...counts, keyOrder };

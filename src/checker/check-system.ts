@@ -117,7 +117,7 @@ function resultOf(
     const settings = { ...options, scope, reduced, tickMs: bounds?.tickMs, before };
     return runFile(instance, name, settings, witness);
   };
-  const verdicts = withoutLateTimers(result.verdicts, question, space.moves);
+  const verdicts = withoutLateTimers(result, question, space);
   const answered = { scope, timing, verdicts, sawMessages: space.questions.sawMessages };
   const unheard = unheardMessages(instance, space.moves.envelopes);
   return {

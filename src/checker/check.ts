@@ -7,6 +7,7 @@ import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
 import { type CheckOptions, type CheckResult, checkOptionFields } from './check-contract.ts';
 import { checkSystem } from './check-system.ts';
 import { checkTransitionSystem } from './check-transition-system.ts';
+import { withRandomWalks } from './random-walks.ts';
 
 /**
  * Checks the system's properties in every state reachable within the scope.
@@ -55,7 +56,9 @@ export function check(
       'several counterexamples are the shortest of each kind, for which states are kept exactly and searched breadth-first; leave out the other store and order',
     );
   const legal = { ...options, maxStates, counterexamples, store, order };
-  return system.kind === 'transition-system'
-    ? checkTransitionSystem(system, legal)
-    : checkSystem(system, legal);
+  const result =
+    system.kind === 'transition-system'
+      ? checkTransitionSystem(system, legal)
+      : checkSystem(system, legal);
+  return options.randomWalks === true ? withRandomWalks(system, options, result) : result;
 }

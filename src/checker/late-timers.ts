@@ -1,31 +1,143 @@
 /**
- * Verdicts under synchronous timing where a message can arrive again and again. A time-out comes after all messages, so such
- * a message keeps it from coming, and what follows the time-out was not visited.
+ * Timers that starve under synchronous timing. A timer fires only when no delivery, forced write or choice is possible. If such
+ * urgent steps can go on forever, the search never sees what follows the timeout, so it cannot claim that a property holds.
  */
+import type { NodeState } from '../model/node/node.ts';
 import { keepsDelivered } from '../model/system/network.ts';
 import type { FullQuestion } from './question.ts';
+import { type Edge, edgesOnCycles } from './search/components.ts';
+import type { SearchResult } from './search/search.ts';
+import type { Decisions } from './search/space.ts';
 import type { Judged } from './search/verdicts.ts';
+import { endedBy, timerKey, timersOf } from './states/ended-timers.ts';
 import type { Moves } from './states/moves.ts';
+import type { SystemSpace } from './states/system-space.ts';
 
-/** The verdicts, without those that what follows a time-out or a restart could change. */
-export function withoutLateTimers<L>(
-  verdicts: readonly Judged<L>[],
-  { instance, timing, scope }: Pick<FullQuestion, 'instance' | 'timing' | 'scope'>,
-  moves: Moves,
-): readonly Judged<L>[] {
-  const mayWait = timing === 'synchronous' && keepsDelivered(instance.network);
-  if (!mayWait || moves.envelopes.length === 0 || !moves.hasWaiting(scope.restarts > 0))
-    return verdicts;
+type Question = Pick<FullQuestion, 'instance' | 'timing' | 'scope'>;
+
+/** The verdicts, with `unknown` in place of those that a starved timeout or restart could change. */
+export function withoutLateTimers(
+  result: SearchResult<Decisions>,
+  question: Question,
+  space: SystemSpace,
+): readonly Judged<Decisions>[] {
+  const { verdicts } = result;
+  if (verdicts.every(isFinal) || !canStarve(result, question, space)) return verdicts;
   return verdicts.map((judged) => {
-    const { kind, name, exercised, verdict } = judged;
-    return verdict === 'unknown' || isShown(judged)
+    const { kind, name, exercised } = judged;
+    return isFinal(judged)
       ? judged
       : { kind, name, exercised, verdict: 'unknown', reason: 'late timers' };
   });
 }
 
-/** Whether a path shows the verdict, which stays true whatever else can happen. */
-function isShown({ kind, verdict }: Judged<unknown>): boolean {
+/** Whether the verdict stays true whatever else can happen: a path shows it, or it claims nothing. */
+function isFinal({ kind, verdict }: Judged<unknown>): boolean {
+  if (verdict === 'unknown') return true;
   if (kind === 'reachable') return verdict === 'holds';
   return verdict === 'violated' && ['invariant', 'transition', 'linearizable'].includes(kind);
+}
+
+function canStarve(
+  result: SearchResult<Decisions>,
+  question: Question,
+  space: SystemSpace,
+): boolean {
+  const { instance, timing, scope } = question;
+  const { moves } = space;
+  if (timing !== 'synchronous' || !moves.hasWaiting(scope.restarts > 0)) return false;
+  // A message that stays in the network can be delivered again and again.
+  if (keepsDelivered(instance.network) && moves.envelopes.length > 0) return true;
+  if (result.outside === 0 && !mayCycle(moves)) return false;
+  // Fingerprints keep no states to look at.
+  return space.again === undefined || starvesInGraph(question, space);
+}
+
+/**
+ * A necessary condition for a cycle of urgent steps, which spares most systems the pass over all states: each move of such a
+ * cycle is on a cycle of its node, and each message that it delivers is sent by another such move.
+ */
+function mayCycle(moves: Moves): boolean {
+  type LocalEdge = Edge & { readonly needs?: number; readonly sends: readonly number[] };
+  let ofNodes = moves.instance.nodes.map(({ index }) => {
+    const edges: LocalEdge[] = [];
+    for (let source = 0; source < moves.statesOf(index); source++) {
+      const { local, deliveries } = moves.known(index, source);
+      for (const { whole } of local?.steps ?? [])
+        edges.push({ source, target: whole.next, sends: whole.sends });
+      deliveries.forEach((all = [], needs) => {
+        for (const { whole } of all)
+          edges.push({ source, target: whole.next, sends: whole.sends, needs });
+      });
+    }
+    return edges;
+  });
+  for (let count = -1; count !== ofNodes.flat().length; ) {
+    count = ofNodes.flat().length;
+    ofNodes = ofNodes.map(edgesOnCycles);
+    const sent = new Set(ofNodes.flat().flatMap(({ sends }) => sends));
+    ofNodes = ofNodes.map((edges) =>
+      edges.filter(({ needs }) => needs === undefined || sent.has(needs)),
+    );
+  }
+  return ofNodes.some((edges) => edges.length > 0);
+}
+
+/**
+ * Whether a timer stays armed, or a node stays down although it may restart, along a cycle of urgent steps. Or whether urgent
+ * steps leave the bounds of the system past a timer that ends nowhere within them.
+ */
+function starvesInGraph({ instance, scope }: Question, space: SystemSpace): boolean {
+  const urgent: (Edge & { readonly label: Decisions })[] = [];
+  const ended = new Set<string>();
+  const passed = new Set<string>();
+  const nodesIn = (state: number): readonly NodeState[] =>
+    instance.nodes.map(({ index }) => space.moves.node(index, space.value(state, index)));
+  const waitingIn = (state: number): readonly string[] => {
+    const mayRestart = space.state(state).faults.restarts < scope.restarts;
+    return nodesIn(state).flatMap((node, index) =>
+      node.up ? timersOf(node) : mayRestart ? [`restart ${index}`] : [],
+    );
+  };
+  for (let source = 0; source < space.size; source++)
+    space.again?.(source, (target, _isNew, label) => {
+      if (!label.some(isFault)) for (const timer of endedBy(label)) ended.add(timer);
+      if (!isUrgent(label)) return;
+      if (target >= 0) urgent.push({ source, target, label });
+      else for (const timer of dueTimers(space, source)) passed.add(timer);
+    });
+  if ([...passed].some((timer) => !ended.has(timer))) return true;
+  const byWaiting = new Map<string, Edge[]>();
+  for (const edge of edgesOnCycles(urgent))
+    for (const waiting of waitingIn(edge.source)) {
+      if (endedBy(edge.label).includes(waiting)) continue;
+      if (!byWaiting.has(waiting)) byWaiting.set(waiting, []);
+      byWaiting.get(waiting)?.push(edge);
+    }
+  return [...byWaiting.values()].some((edges) => edgesOnCycles(edges).length > 0);
+}
+
+/** The armed timers that wait for nothing but time. One that suspects a peer need not fire while the peer is up. */
+function dueTimers(space: SystemSpace, state: number): readonly string[] {
+  return space.columns.instance.nodes.flatMap(({ index }) =>
+    space.moves
+      .local(index, space.value(state, index))
+      .expirations.flatMap(({ move, suspects }) => {
+        const [decision] = move.whole.label;
+        return suspects === undefined && decision.type === 'fire'
+          ? [timerKey(decision.process, decision.timer)]
+          : [];
+      }),
+  );
+}
+
+function isUrgent(label: Decisions): boolean {
+  const type = label[0]?.type;
+  return (type === 'deliver' || type === 'durable' || type === 'choose') && !label.some(isFault);
+}
+
+/** A duplicate or a crash within a step need not happen, so it holds up no timer. */
+function isFault(decision: Decisions[number]): boolean {
+  if (decision.type === 'deliver' && decision.duplicate === true) return true;
+  return 'crashAfter' in decision && decision.crashAfter !== undefined;
 }

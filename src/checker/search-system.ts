@@ -13,6 +13,7 @@ import type { Decisions } from './search/space.ts';
 import { ReductionIsVisible, type SearchMode } from './search-mode.ts';
 import { rememberingProperty } from './states/answers.ts';
 import { endedBy } from './states/ended-timers.ts';
+import { heldDecisions } from './states/held-decisions.ts';
 import { hasDominatedSteps, tellsCopiesApart } from './states/reduction.ts';
 import { SystemSpace } from './states/system-space.ts';
 import { type CutsAsWays, isCutShort, withWaysCompared } from './symmetry/check-symmetric.ts';
@@ -81,7 +82,11 @@ function searchOnce(request: SystemSearch, cuts: CutsAsWays): SearchedSystem {
         distinguishesCopies = true;
       return label.some(without);
     },
-    fairness: decisionClasses({ ...fairnessSettings(question), endedBy }),
+    fairness: decisionClasses({
+      ...fairnessSettings(question),
+      endedBy,
+      heldIn: heldDecisions(space),
+    }),
     owed: beginning?.owes,
   });
   if (isReductionVisible()) throw new ReductionIsVisible();

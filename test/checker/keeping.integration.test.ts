@@ -2,7 +2,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
-import type { Sink, Source } from '../../src/checker/rows/stored-words.ts';
 import {
   type AnySystem,
   type CheckOptions,
@@ -17,40 +16,15 @@ import {
 import { builtInSystem } from '../../src/patterns/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { deepSized } from '../sizes.ts';
+import { MemoryFile } from './memory-file.ts';
 import { questionOf, recipes, systemOf } from './random-systems.ts';
-
-/** A file in memory. */
-class Shelf implements Sink {
-  readonly parts: Int32Array[] = [];
-
-  write(words: Int32Array): void {
-    this.parts.push(words.slice());
-  }
-
-  source(): Source {
-    const all = new Int32Array(this.parts.reduce((sum, { length }) => sum + length, 0));
-    let end = 0;
-    for (const part of this.parts) {
-      all.set(part, end);
-      end += part.length;
-    }
-    let at = 0;
-    return {
-      read(words) {
-        expect(at + words.length).toBeLessThanOrEqual(end);
-        words.set(all.subarray(at, at + words.length));
-        at += words.length;
-      },
-    };
-  }
-}
 
 /** Stops the check again and again, each time after some more looks at the clock, until it is done. */
 function inParts(system: AnySystem, asked: CheckOptions, looks: number, threads = 1) {
-  let shelf: Shelf | undefined;
+  let shelf: MemoryFile | undefined;
   let reached = 0;
   for (let parts = 1; ; parts++) {
-    const next = new Shelf();
+    const next = new MemoryFile();
     const before = shelf;
     let left = (looks + 1) * parts;
     let seen: number | undefined;
@@ -201,10 +175,13 @@ describe('a check that goes on', () => {
 
   it('is refused where a step or a property is another one now', () => {
     const parameters = { participants: 2 };
-    const shelf = new Shelf();
+    const shelf = new MemoryFile();
     check(twoPhaseCommit, { parameters, maxStates: 1000, keeping: { to: () => shelf } });
     const goOn = (system: AnySystem): CheckResult =>
-      check(system, { parameters, keeping: { from: () => shelf.source(), to: () => new Shelf() } });
+      check(system, {
+        parameters,
+        keeping: { from: () => shelf.source(), to: () => new MemoryFile() },
+      });
     const changed = variant(twoPhaseCommit, 'changed', {
       properties: [invariant('AC1 agreement', ({ all }) => !all.some((one) => one.in('working')))],
     });

@@ -13,6 +13,7 @@ import {
   defineSystem,
   defineTransitionSystem,
   exportPromela,
+  type Received,
   type RunFile,
   replay,
   send,
@@ -219,7 +220,10 @@ describe('a model that does not depend on key order', () => {
       on: {
         JOIN: {
           actions: enqueueActions(({ context, event, enqueue }) => {
-            const peers: Jobs = { ...context.peers, [event.from]: true };
+            const peers: Jobs = {
+              ...context.peers,
+              [(event as Received<{ type: 'JOIN' }>).from]: true,
+            };
             enqueue.assign({ peers });
             if (keys(peers).length === 3) enqueue.emit(send(Object.keys(peers), { type: 'GO' }));
           }),

@@ -1,13 +1,15 @@
-/** Synchronous timing over messages that can arrive again without end: time-outs wait for them forever. */
+/** Under synchronous timing, timeouts wait for urgent steps. If those can go on forever, nothing is known to hold. */
 import { describe, expect, it } from 'vitest';
-import { createMachine, emit } from 'xstate';
+import { assign, createMachine, emit } from 'xstate';
 import {
+  type CheckOptions,
   check,
   constant,
   defineProcess,
   defineSystem,
   type Received,
   send,
+  type View,
 } from '../../src/index.ts';
 import type { NetworkOrder } from '../../src/model/system/network.ts';
 
@@ -61,5 +63,85 @@ describe('where the caller gives up once a peer has failed', () => {
 
   it.each(['set', 'duplicating'] as const)('is not denied over a %s network', (order) => {
     expect(verdicts(order)).toEqual(['unknown', 'unknown', 'holds']);
+  });
+});
+
+const session = createMachine({
+  initial: 'open',
+  states: {
+    open: { on: { TOUCH: { target: 'open', reenter: true } }, after: { 100: 'expired' } },
+    expired: {},
+  },
+});
+const switching = [{ event: { type: 'SWITCH' }, after: constant(500) }];
+const counting = (limit: number) =>
+  defineProcess({
+    machine: createMachine({
+      context: { count: 0 },
+      on: {
+        SWITCH: {
+          guard: ({ context }) => context.count < limit,
+          actions: assign({ count: ({ context }) => context.count + 1 }),
+        },
+      },
+    }),
+    choices: switching,
+  });
+const repeating = (event: string, effect: ReturnType<typeof send>) =>
+  defineProcess({
+    machine: createMachine({ entry: emit(effect), on: { [event]: { actions: emit(effect) } } }),
+  });
+
+/** A session that expires after 100 ms, beside nodes that have nothing to do with it. */
+function expiry(others: object, options: CheckOptions = {}, constraint?: (view: View) => boolean) {
+  const system = defineSystem({
+    name: 'session',
+    timing: 'synchronous',
+    nodes: () => ({ session: defineProcess({ machine: session }), ...others }),
+    properties: ({ invariant }) => [
+      invariant('never expires', ({ processes }) => !processes.session.in('expired')),
+    ],
+  });
+  const [property] = check({ ...system, ...(constraint && { constraint }) }, options).properties;
+  return property?.reason ?? property?.verdict;
+}
+
+describe('a timer beside steps that never end', () => {
+  const lamp = defineProcess({
+    machine: createMachine({
+      initial: 'off',
+      states: { off: { on: { SWITCH: 'lit' } }, lit: { on: { SWITCH: 'off' } } },
+    }),
+    choices: switching,
+  });
+
+  it.each<[string, object]>([
+    ['a choice that is always open', { lamp }],
+    [
+      'messages that go to and fro',
+      {
+        ping: repeating('BALL', send('pong', { type: 'BALL' })),
+        pong: repeating('BALL', send('ping', { type: 'BALL' })),
+      },
+    ],
+  ])('leaves the verdict unknown: %s', (_, others) => {
+    expect(expiry(others)).toBe('late timers');
+    expect(expiry(others, { store: 'fingerprints' })).toBe('late timers');
+    expect(expiry(others, { timing: 'asynchronous' })).toBe('violated');
+  });
+
+  it('leaves it unknown if only a constraint ends them', () => {
+    const isFew = ({ all: [, counter] }: View): boolean =>
+      counter?.up === true && (counter.context as { count: number }).count < 3;
+    expect(expiry({ counter: counting(Number.POSITIVE_INFINITY) }, {}, isFew)).toBe('late timers');
+  });
+
+  it('fires once they have ended', () => {
+    expect(expiry({ counter: counting(3) })).toBe('violated');
+  });
+
+  it('need not fire if they restart it each time', () => {
+    const touched = defineProcess({ machine: session, choices: [{ event: { type: 'TOUCH' } }] });
+    expect(expiry({ session: touched })).toBe('holds');
   });
 });

@@ -83,6 +83,23 @@ export function movesOf(question: Question, world: World) {
   return { moves, isUrgent };
 }
 
+/** The actions that would be possible if no forced write held a node. */
+export function suspendedIn(question: Question, world: World): ReadonlySet<string> {
+  if (!world.nodes.some(isHeld)) return new Set();
+  const nodes = world.nodes.map(({ agenda: _, ...node }): Node => ({ ...node, writes: [] }));
+  const untimed: Question = { ...question, timing: 'asynchronous' };
+  const choices = [true, false].flatMap((now) => choosing(untimed, { ...world, nodes }, now));
+  const messages = inFlight(question, world).flatMap(({ envelope, index, isHead, arrives }) => {
+    const { from, to, message } = envelope;
+    const process = definitionAt(question, index).processes.findIndex((one) => one.address === to);
+    const given = { to: process, event: { ...message, from } };
+    const waits = arrives && isHead && isTaken(question, index, nodes[index] as Node, given);
+    return waits ? [{ index, action: `deliver ${canonical([from, to, message])}` }] : [];
+  });
+  const held = [...choices, ...messages].filter(({ index }) => isHeld(world.nodes[index] as Node));
+  return new Set(held.map(({ action }) => action));
+}
+
 /** The messages that a network may hand over or lose: each kind once, and whether it is at the head. */
 function inFlight(question: Question, world: World) {
   const heads = new Set<string>();

@@ -3,7 +3,7 @@
  * are in second-moves.ts, the nodes in second-nodes.ts.
  */
 
-import { movesOf } from './second-moves.ts';
+import { movesOf, suspendedIn } from './second-moves.ts';
 import { type Node, newNode, runNode, started } from './second-nodes.ts';
 import { type Avoided, acting, choosing, definitionAt, drawn, type Move } from './second-steps.ts';
 import { firstReadings, ticked } from './second-time.ts';
@@ -31,6 +31,8 @@ export interface Visited {
   readonly steps: Step[];
   /** Actions to which fairness owes something. */
   readonly possible: Set<string>;
+  /** Actions that only wait for a forced write. */
+  readonly suspended: () => ReadonlySet<string>;
   /** Whether a step leads out of bounds. */
   cut: boolean;
 }
@@ -52,7 +54,8 @@ export function exploreAgain(question: Question, limit: number) {
     if (!isInside) outside++;
     if (known !== undefined || !isInside) return known;
     indices.set(key, worlds.push(world) - 1);
-    return states.push({ seen, depth, steps: [], possible: new Set(), cut: false }) - 1;
+    const suspended = () => suspendedIn(question, world);
+    return states.push({ seen, depth, steps: [], possible: new Set(), suspended, cut: false }) - 1;
   };
   for (const first of firstWorlds(question))
     if (choosing(question, first, true).length > 0 || add(first, 0) === undefined) return undefined;

@@ -203,5 +203,6 @@ export function isTaken(question: Question, index: number, node: Node, given: Gi
   if (question.idle === 'wait' && isHandled) return true;
   const todo = { effects: [], events: [given] };
   const run = runNode(definition, node, todo, -1, question.lawOf);
-  return run.done.length > 0 || textOf(run.node, false) !== textOf(node, false);
+  const restartsTimer = endedIn(definition, node, run.node).length > 0;
+  return restartsTimer || run.done.length > 0 || textOf(run.node, false) !== textOf(node, false);
 }

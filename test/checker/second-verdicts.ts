@@ -140,7 +140,9 @@ function hasFair(
       at.flatMap(({ possible }) => [...possible].filter((one) => !settled.has(one))),
     );
     if ([...owed].some((one) => at.every(({ possible }) => possible.has(one)))) return false;
-    const strong = [...owed].filter(isStrong);
+    const neverDisabled = (one: string): boolean =>
+      at.every(({ possible, suspended }) => possible.has(one) || suspended().has(one));
+    const strong = [...owed].filter((one) => isStrong(one) || neverDisabled(one));
     if (strong.length === 0) return again === undefined || component.some((state) => again[state]);
     const rest = component.filter(
       (state) => !strong.some((one) => states[state]?.possible.has(one)),

@@ -1,6 +1,4 @@
 /** The state space of a system whose steps the core finds. */
-import { Digest } from '../../model/data/digest.ts';
-import { stateKey } from '../../model/relation/state-key.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import { Integers } from '../rows/integers.ts';
 import { readData, type Sink, type Source, writeData } from '../rows/stored-words.ts';
@@ -8,6 +6,12 @@ import { type Asked, type Decisions, HasChanged, type Visit } from '../search/sp
 import { fixedColumns, mostColumns } from '../states/columns.ts';
 import type { Cursor } from '../states/questions.ts';
 import { hasDominatedSteps } from '../states/reduction.ts';
+import {
+  digestOfMoves,
+  type SavedEvaluations,
+  savedStepEvaluations,
+  verifyStepEvaluations,
+} from '../states/saved-behaviour.ts';
 import { type SpaceOptions, SystemSpace } from '../states/system-space.ts';
 import { CoreReader } from './core-reader.ts';
 import { CoreRows } from './core-rows.ts';
@@ -65,6 +69,12 @@ interface CoreOptions extends SpaceOptions {
   readonly rows: CoreRows;
   readonly core: Core;
   readonly team: Team | undefined;
+}
+
+interface Saved {
+  readonly sawMessages: boolean;
+  readonly moves: string;
+  readonly steps: SavedEvaluations;
 }
 
 class CoreSpace extends SystemSpace {
@@ -133,29 +143,23 @@ class CoreSpace extends SystemSpace {
   }
 
   /**
-   * Writes the states, and which of them asked something. All numbers follow from these: whoever expands them again, in their
-   * order, asks the same.
+   * Writes the states, and which of them made the core ask for something new. Expanding those again, in their order, asks for
+   * the same, and so rebuilds all numbers.
    */
   save(to: Sink): void {
     const { sawMessages } = this.questions;
-    writeData(to, { sawMessages, machines: this.#digestOf(this.#askers) });
+    const steps = savedStepEvaluations(this);
+    writeData(to, { sawMessages, moves: digestOfMoves(this.moves), steps } satisfies Saved);
     this.#askers.writeTo(to);
     this.#rows.writeTo(to);
   }
 
-  /** Every node state that was expanded is in one of these states. */
-  #digestOf(states: Integers): string {
-    const digest = new Digest();
-    for (let at = 0; at < states.length; at++)
-      digest.text(stateKey(this.columns.instance, this.state(states.at(at))));
-    return digest.hex();
-  }
-
-  resume(from: Source, parents: Integers, visit: Visit<Decisions>): void {
-    const { sawMessages, machines } = readData(from) as {
-      readonly sawMessages: boolean;
-      readonly machines: string;
-    };
+  resume(
+    from: Source,
+    parents: Integers,
+    visitFrom: (source: number) => Visit<Decisions>,
+  ): boolean {
+    const saved = readData(from) as Saved;
     const askers = new Integers();
     askers.readFrom(from);
     let next = 0;
@@ -170,11 +174,17 @@ class CoreSpace extends SystemSpace {
       // What was known before it was expanded; it finds the next states by itself.
       while (known < parents.length && parents.at(known) < asker) known++;
       readTo(known);
-      this.#expand(asker, 0, visit);
+      this.#expand(asker, 0, visitFrom(asker));
     }
     readTo(parents.length);
-    if (this.size !== parents.length || this.#digestOf(askers) !== machines) throw new HasChanged();
-    this.questions.sawMessages = sawMessages;
+    if (this.size !== parents.length || digestOfMoves(this.moves) !== saved.moves)
+      throw new HasChanged();
+    const { constraint, boundary } = this.columns.instance.system;
+    if (constraint !== undefined || boundary !== undefined)
+      for (let index = 0; index < this.size; index++)
+        if (this.columns.outside(this.row(index)) !== undefined) throw new HasChanged();
+    this.questions.sawMessages = saved.sawMessages;
+    return verifyStepEvaluations(this, saved.steps);
   }
 
   reader(asked: Asked<Decisions, Cursor>): CoreReader {

@@ -1,6 +1,6 @@
 /**
- * A search that ends early is kept, and another one goes on from there. Answers that are kept may be used only where the
- * system and its properties still are what they were.
+ * Saves and resumes a search. The saved results are valid only if the system and its properties still behave as they did, so
+ * resuming evaluates the properties again on everything that was saved.
  */
 import type { Property } from '../../model/system/property.ts';
 import { readData, type Sink, type Source, writeData } from '../rows/stored-words.ts';
@@ -10,20 +10,20 @@ import { Queue, type QueueState } from './frontier.ts';
 import type { judgeOf, Learnt } from './judge.ts';
 import { HasChanged, type Space, type Visit } from './space.ts';
 
-/** Where a check is kept. */
+/** Where a check is saved. */
 export interface Keeping {
-  /** Begins to read what was kept; undefined where the check begins anew. */
+  /** Starts to read the saved check; undefined if the check starts afresh. */
   readonly from?: (() => Source) | undefined;
-  /** Begins to write. Called at most once, when the check ends early. */
+  /** Starts to write. Called at most once, when the check stops early. */
   readonly to: () => Sink;
 }
 
 /** The same for one search of a check. */
 export interface SearchCheckpoint {
-  /** What was kept; undefined where the search begins anew. */
+  /** The saved search; undefined if the search starts afresh. */
   readonly from: Source | undefined;
-  /** Where to write it; undefined where it is not wanted. `ending`: the budget that was spent. */
-  readonly to: (ending: 'states' | 'pulse') => Sink | undefined;
+  /** Where to save it; undefined if it is not wanted. `spent`: the budget that ran out. */
+  readonly to: (spent: 'states' | 'pulse') => Sink | undefined;
 }
 
 /** What a search consists of. */
@@ -35,46 +35,85 @@ interface Parts<L, V> {
   readonly fairness: FairnessClasses<L>;
 }
 
-interface Told {
-  readonly asked: string;
+interface Header {
+  readonly properties: string;
   readonly queue: QueueState;
   readonly learnt: Learnt;
-  /** The steps that are kept name their fairness by these numbers. */
+  /** The saved steps refer to their fairness classes by these numbers. */
   readonly fairness: ToldNumbers | undefined;
 }
 
-/** About as many states are judged again. */
-const comparedStates = 1000;
-
 export function saveSearch<L, V>(parts: Parts<L, V>, queue: Queue, to: Sink): void {
   const { space, properties, judge, findings, fairness } = parts;
-  const told: Told = {
-    asked: formOf(properties),
+  const header: Header = {
+    properties: shapeOf(properties),
     queue: queue.state,
     learnt: judge.learnt(),
     fairness: fairness.numbers?.told(),
   };
-  writeData(to, told);
+  writeData(to, header);
   findings.writeTo(to);
   space.save?.(to);
 }
 
-/** Reads what {@link saveSearch} wrote. `visit` is told of the first step of each label, in their order. */
-export function resumeSearch<L, V>(parts: Parts<L, V>, from: Source, visit: Visit<L>): Queue {
+/**
+ * Reads what {@link saveSearch} wrote, or throws {@link HasChanged}. `forbiddenBits` gives the always-possible properties
+ * whose `without` forbids a step.
+ */
+export function resumeSearch<L, V>(
+  parts: Parts<L, V>,
+  from: Source,
+  forbiddenBits: ((label: L) => number) | undefined,
+): Queue {
   const { space, properties, judge, findings, fairness } = parts;
-  const { asked, queue, learnt, fairness: numbers } = readData(from) as Told;
-  // It decides which lists follow.
-  if (asked !== formOf(properties)) throw new HasChanged();
-  if (numbers !== undefined) fairness.numbers?.learn(numbers);
+  const header = readData(from) as Header;
+  // The properties decide which lists follow.
+  if (header.properties !== shapeOf(properties)) throw new HasChanged();
+  if (header.fairness !== undefined) fairness.numbers?.learn(header.fairness);
   findings.readFrom(from);
-  space.resume?.(from, findings.parents, visit);
-  judge.learn(learnt);
-  const every = Math.ceil(space.size / comparedStates);
-  for (let state = 0; state < space.size; state += every)
-    if (!judge.agrees(space.view(state), state)) throw new HasChanged();
-  return Queue.from(queue);
+  const queue = Queue.from(header.queue);
+  const areStepsVerified = space.resume?.(from, findings.parents, (source) =>
+    comparingForbidden(findings, source, forbiddenBits),
+  );
+  const { size } = space;
+  for (let state = 0; state < size; state++) {
+    const view = space.view(state);
+    judge.state(view, state);
+    if (!judge.marks.areThose(view, state)) throw new HasChanged();
+  }
+  if (areStepsVerified === true) judge.restoreSteps(header.learnt);
+  else
+    for (let source = 0; source < size - queue.queued; source++)
+      space.again?.(source, (target, _isNew, label) => {
+        if (target >= 0) judge.step(source, target, label);
+      });
+  // A state that was out of bounds and no longer is would be added here.
+  for (const source of findings.cut) space.again?.(source, () => {});
+  if (space.size !== size || textOf(judge.learnt()) !== textOf(header.learnt))
+    throw new HasChanged();
+  return queue;
 }
 
-function formOf<V>(properties: readonly Property<V>[]): string {
+/** Throws unless each step from the source was saved with the same bits. */
+function comparingForbidden<L>(
+  { steps }: Findings,
+  source: number,
+  forbiddenBits: ((label: L) => number) | undefined,
+): Visit<L> {
+  return (target, _isNew, label) => {
+    if (target < 0 || steps === undefined || forbiddenBits === undefined) return;
+    const bits = forbiddenBits(label);
+    for (let step = steps.first(source); step < steps.past(source); step++)
+      if (steps.target(step) === target && steps.forbidden(step) === bits) return;
+    throw new HasChanged();
+  };
+}
+
+function textOf({ found, dormant, unsure }: Learnt): string {
+  const where = found.map(([property, { state, last }]) => `${property} ${state} ${last}`);
+  return JSON.stringify([where.sort(), dormant, unsure]);
+}
+
+function shapeOf<V>(properties: readonly Property<V>[]): string {
   return properties.map((property) => [property.name, ...Object.keys(property)].join()).join('; ');
 }

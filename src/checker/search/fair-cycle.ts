@@ -3,13 +3,12 @@
  * infinitely-often. An execution may also stop: every state has a silent step to itself, which fairness
  * forbids to repeat while some fair action is possible.
  *
- * Strongly connected components (Tarjan 1972) of the region; a component is fair when each weak class is
- * taken in it or somewhere in it impossible, and each strong class is taken or everywhere impossible. A
- * component that fails only a strong class is searched again without the states where that class is
- * possible (Emerson and Lei 1987; Lichtenstein and Pnueli 1985).
+ * A strongly connected component of the region is fair if each class that is enabled somewhere in it is taken in it, or
+ * is weak and disabled somewhere in it. A component that fails a class is searched again without the states where that
+ * class is enabled (Emerson and Lei 1987; Lichtenstein and Pnueli 1985).
  */
+import { components } from './components.ts';
 import type { FairnessClasses } from './fairness.ts';
-import { breathe } from './pace.ts';
 import type { Steps } from './steps.ts';
 
 /** The fair components of the region, each as its states. */
@@ -29,6 +28,19 @@ export function* fairComponents<L>(
       if (judged.size < component.length) pending.push(smaller);
     }
   }
+}
+
+/** Whether visiting the state meets the fairness of the class: it is weak, and neither enabled nor only suspended there. */
+export function isReleased<L>(
+  steps: Steps,
+  classes: FairnessClasses<L>,
+  fairness: number,
+  state: number,
+): boolean {
+  if (classes.isStrong(fairness)) return false;
+  for (let step = steps.first(state); step < steps.past(state); step++)
+    if (classes.actionOf(steps.kind(step)) === fairness) return false;
+  return classes.isSuspended?.(fairness, state) !== true;
 }
 
 /** Fair, unfair for good, or the states that a fair execution must leave behind. */
@@ -57,7 +69,8 @@ function judge<L>(
   for (const [fairness, states] of possibleIn) {
     if (taken.has(fairness)) continue;
     if (states === component.length) return 'unfair';
-    if (classes.isStrong(fairness)) broken.add(fairness);
+    if (!component.some((state) => isReleased(steps, classes, fairness, state)))
+      broken.add(fairness);
   }
   if (broken.size === 0) return 'fair';
   const left = new Set<number>();
@@ -65,51 +78,4 @@ function judge<L>(
     for (let step = steps.first(state); step < steps.past(state); step++)
       if (broken.has(classes.actionOf(steps.kind(step)))) left.add(state);
   return left;
-}
-
-/** Strongly connected components of the region, a single state being one too; Tarjan, iterative. */
-function* components(steps: Steps, region: Uint8Array): Generator<readonly number[]> {
-  const size = region.length;
-  const order = new Int32Array(size).fill(-1);
-  const low = new Int32Array(size);
-  const onStack = new Uint8Array(size);
-  const stack: number[] = [];
-  let counter = 0;
-  const path: { readonly state: number; step: number }[] = [];
-  const enter = (state: number): void => {
-    breathe();
-    order[state] = counter;
-    low[state] = counter++;
-    stack.push(state);
-    onStack[state] = 1;
-    path.push({ state, step: steps.first(state) });
-  };
-  for (let root = 0; root < size; root++) {
-    if (region[root] !== 1 || order[root] !== -1) continue;
-    enter(root);
-    for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-      const { state } = top;
-      if (top.step < steps.past(state)) {
-        const target = steps.target(top.step++);
-        if (region[target] !== 1) continue;
-        if (order[target] === -1) enter(target);
-        else if (onStack[target] === 1)
-          low[state] = Math.min(low[state] as number, order[target] as number);
-        continue;
-      }
-      path.pop();
-      const parent = path.at(-1);
-      if (parent !== undefined)
-        low[parent.state] = Math.min(low[parent.state] as number, low[state] as number);
-      if (low[state] !== order[state]) continue;
-      const component: number[] = [];
-      for (;;) {
-        const member = stack.pop() as number;
-        onStack[member] = 0;
-        component.push(member);
-        if (member === state) break;
-      }
-      yield component;
-    }
-  }
 }

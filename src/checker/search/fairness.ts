@@ -11,8 +11,8 @@
  * | a tick (timed timing)            | strong: time goes on forever                                |
  * | operations, crashes, restarts, losses, cuts, mends, faults of disks | none                     |
  *
- * A node that is held by a forced write now and then cannot handle messages and timers all the time, so that weak
- * fairness would allow it never to handle one. A timer that is started anew each time need not fire: that is what a
+ * A forced write holds its node, but the choices and deliveries that wait for it do not count as disabled meanwhile:
+ * otherwise a node that writes now and then would be allowed never to take them. A timer that is started anew each time need not fire: that is what a
  * heartbeat does to a time-out.
  */
 
@@ -30,6 +30,8 @@ export interface FairnessClasses<L> {
   /** The classes to which nothing is owed any more after a step of that kind. */
   settledBy(kind: number): readonly number[];
   isStrong(fairness: number): boolean;
+  /** Whether only a forced write keeps the class from being enabled in the state. That does not interrupt weak fairness. */
+  isSuspended?(fairness: number, state: number): boolean;
   /** Which numbers stand for what, for a search that is kept, and for the one that goes on. */
   readonly numbers?: {
     told(): ToldNumbers;
@@ -49,15 +51,17 @@ interface Surroundings {
   readonly isTimed: boolean;
   /** The timers that the steps of a label end, as `process|timer`. */
   readonly endedBy: (label: Decisions) => readonly string[];
+  /** The decisions that wait for a forced write in the state of that index. */
+  readonly heldIn: (state: number) => readonly Decision[];
 }
 
 /** Whether a message that may be delivered again and again is delivered. */
-function isDeliveryStrong({ network, isLossy }: Omit<Surroundings, 'endedBy'>): boolean {
+function isDeliveryStrong({ network, isLossy }: Omit<Surroundings, 'endedBy' | 'heldIn'>): boolean {
   return isLossy || network.idle === 'consume';
 }
 
 /** The words printed with a verdict that rests on fairness. */
-export function describeFairness(surroundings: Omit<Surroundings, 'endedBy'>): string {
+export function describeFairness(surroundings: Omit<Surroundings, 'endedBy' | 'heldIn'>): string {
   const delivery = isDeliveryStrong(surroundings)
     ? `strong for each delivery${surroundings.isLossy ? ' (the network may lose)' : ''}`
     : 'weak for each delivery';
@@ -67,7 +71,7 @@ export function describeFairness(surroundings: Omit<Surroundings, 'endedBy'>): s
 
 /** The classes of a system's decisions; under timed timing class 1 is the tick, which decides nothing. */
 export function decisionClasses(surroundings: Surroundings): FairnessClasses<Decisions> {
-  const { network, isTimed, endedBy } = surroundings;
+  const { network, isTimed, endedBy, heldIn } = surroundings;
   const isStrongDelivery = isDeliveryStrong(surroundings);
   const numbers = new Map<string, number>();
   const strong: boolean[] = isTimed ? [false, true] : [false];
@@ -97,6 +101,9 @@ export function decisionClasses(surroundings: Surroundings): FairnessClasses<Dec
   };
   const nothing = kind(0, []);
   const tick = isTimed ? kind(1, []) : nothing;
+  let held:
+    | { readonly state: number; readonly classes: readonly (number | undefined)[] }
+    | undefined;
   const ofDecision = new WeakMap<Decision, number>();
   const ofLabel = new WeakMap<Decisions, number>();
   const actionIn = (decision: Decision): number => {
@@ -125,6 +132,11 @@ export function decisionClasses(surroundings: Surroundings): FairnessClasses<Dec
     actionOf: (number) => actions[number] as number,
     settledBy: (number) => settled[number] as readonly number[],
     isStrong: (fairness) => strong[fairness] === true,
+    isSuspended(fairness, state) {
+      if (held?.state !== state)
+        held = { state, classes: heldIn(state).map((one) => numbers.get(className(one) ?? '')) };
+      return held.classes.includes(fairness);
+    },
     numbers: {
       told: () => ({
         classes: [...numbers.keys()],

@@ -15,14 +15,14 @@ export class Findings {
   /** States with such a step: what else is possible from them is not known. */
   readonly cut = new Set<number>();
   readonly #marks: Pick<Marks<never>, 'append' | 'readFrom' | 'writeTo'>;
-  readonly #steps: Steps | undefined;
+  readonly steps: Steps | undefined;
 
   constructor(
     marks: Pick<Marks<never>, 'append' | 'readFrom' | 'writeTo'>,
     steps: Steps | undefined,
   ) {
     this.#marks = marks;
-    this.#steps = steps;
+    this.steps = steps;
   }
 
   outOfBounds(source: number, target: number): void {
@@ -38,7 +38,7 @@ export class Findings {
     to.write(Int32Array.from(this.cut));
     this.parents.writeTo(to);
     this.#marks.writeTo(to);
-    this.#steps?.writeTo(to);
+    this.steps?.writeTo(to);
   }
 
   readFrom(from: Source): void {
@@ -56,7 +56,7 @@ export class Findings {
     for (const state of cut) this.cut.add(state);
     this.parents.readFrom(from);
     this.#marks.readFrom(from);
-    this.#steps?.readFrom(from);
+    this.steps?.readFrom(from);
   }
 
   /** Adds what a reader has found. */
@@ -64,6 +64,6 @@ export class Findings {
     this.generated += log.generated;
     this.parents.append(log.parents);
     this.#marks.append(log.marks);
-    this.#steps?.append(log);
+    this.steps?.append(log);
   }
 }

@@ -24,7 +24,6 @@ export interface Learnt {
   readonly found: readonly (readonly [property: number, where: Found])[];
   readonly dormant: readonly number[];
   readonly unsure: readonly number[];
-  readonly violation: boolean;
 }
 
 /** A step that violates a property, or that leads into a violation from where there was none. */
@@ -118,26 +117,15 @@ export function judgeOf<L, V>(
         found: [...found].map(([property, where]) => [placeOf(property), where]),
         dormant: [...dormant].map(placeOf),
         unsure: [...unsure].map(placeOf),
-        violation,
       };
     },
-    learn(learnt: Learnt): void {
-      const at = (place: number): Property<V> => properties[place] as Property<V>;
-      for (const [place, where] of learnt.found) found.set(at(place), where);
-      for (const property of properties)
-        if (!learnt.dormant.includes(properties.indexOf(property))) dormant.delete(property);
-      for (const place of learnt.unsure) unsure.add(at(place));
-      ({ violation } = learnt);
-    },
-    /** Whether the properties say of a state what they said when it was found. */
-    agrees(view: V, index: number): boolean {
-      const news = stateful
-        .filter((property) => !isDecided(property) && !unsure.has(property))
-        .flatMap(usualOf);
-      return (
-        marks.areThose(view, index) &&
-        news.every(({ usual: is, predicate }) => predicate(view) === is)
-      );
+    /** Takes over the violations of transition properties that a saved search had found. */
+    restoreSteps({ found: saved }: Learnt): void {
+      for (const [place, where] of saved)
+        if (where.last !== undefined) {
+          found.set(properties[place] as Property<V>, where);
+          violation = true;
+        }
     },
     /** What may be news. The same object for as long as the same things are. */
     watched(): Watched<V> {

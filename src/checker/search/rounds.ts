@@ -1,7 +1,8 @@
 /**
- * Rounds: cycles within a fair component that are fair themselves. A weak class has to be taken on the way round,
- * or be impossible in a state on it; a strong one to be taken, if it is possible in any state on it.
+ * Rounds: cycles within a fair component that are fair themselves. A class that is enabled in any state of the
+ * cycle has to be taken on it. For a weak class it is enough that it is disabled in some state of the cycle.
  */
+import { isReleased } from './fair-cycle.ts';
 import type { FairnessClasses } from './fairness.ts';
 import { breathe } from './pace.ts';
 import type { Steps } from './steps.ts';
@@ -10,13 +11,10 @@ import type { Steps } from './steps.ts';
 interface Owed {
   readonly members: ReadonlySet<number>;
   readonly bits: ReadonlyMap<number, number>;
-  /** What every round has to settle; strong classes are owed from where they are possible. */
-  readonly always: number;
-  readonly strong: number;
   readonly visit: number;
 }
 
-/** A place on a way round: what was settled until there, and which strong classes were possible. */
+/** A place on a way round: what was settled until there, and which classes were enabled. */
 interface Place {
   readonly state: number;
   readonly settled: number;
@@ -71,18 +69,17 @@ export class Rounds<L> {
   #owedIn(component: readonly number[]): Owed | undefined {
     const bits = new Map<number, number>();
     const visit = this.#mustVisit === undefined ? 0 : 1;
-    let always = visit;
-    let strong = 0;
     for (const state of component)
       for (const fairness of this.#possible(state)) {
         if (bits.has(fairness)) continue;
         if (bits.size + 1 >= mostClasses) return undefined;
-        const bit = 1 << (bits.size + 1);
-        bits.set(fairness, bit);
-        if (this.#classes.isStrong(fairness)) strong |= bit;
-        else always |= bit;
+        bits.set(fairness, 1 << (bits.size + 1));
       }
-    return { members: new Set(component), bits, always, strong, visit };
+    return { members: new Set(component), bits, visit };
+  }
+
+  #isReleased(fairness: number, state: number): boolean {
+    return isReleased(this.#steps, this.#classes, fairness, state);
   }
 
   *#possible(state: number): Generator<number> {
@@ -95,19 +92,19 @@ export class Rounds<L> {
 
   #shortest(entry: number, owed: Owed, below: number): readonly number[] | undefined {
     const steps = this.#steps;
-    const { members, bits, always, strong, visit } = owed;
+    const { members, bits, visit } = owed;
     const standingAt = (state: number, settled: number, met: number, before?: Place): Place => {
       let possible = 0;
       for (const fairness of this.#possible(state)) possible |= bits.get(fairness) as number;
-      const visited = this.#mustVisit?.(state) === true ? visit : 0;
-      return {
-        state,
-        settled: settled | visited | (always & ~possible & ~visit),
-        met: met | (strong & possible),
-        before,
-      };
+      let released = this.#mustVisit?.(state) === true ? visit : 0;
+      for (const [fairness, bit] of bits)
+        if (((possible | settled) & bit) === 0 && this.#isReleased(fairness, state))
+          released |= bit;
+      // Only open obligations distinguish two places.
+      const all = settled | released;
+      return { state, settled: all, met: (met | possible) & ~all, before };
     };
-    const isFair = ({ settled, met }: Place): boolean => ((always | met) & ~settled) === 0;
+    const isFair = ({ settled, met }: Place): boolean => ((visit | met) & ~settled) === 0;
     const first = standingAt(entry, 0, 0);
     if (isFair(first)) return [];
     const seen = new Set([keyOf(first)]);
@@ -144,9 +141,7 @@ export class Rounds<L> {
     const cycle: number[] = [];
     let at = entry;
     const stand = (state: number): void => {
-      const possible = new Set(this.#possible(state));
-      for (const fairness of open)
-        if (!possible.has(fairness) && !this.#classes.isStrong(fairness)) open.delete(fairness);
+      for (const fairness of open) if (this.#isReleased(fairness, state)) open.delete(fairness);
       isVisited ||= this.#mustVisit?.(state) === true;
       at = state;
     };
@@ -165,8 +160,7 @@ export class Rounds<L> {
     while (open.size > 0) {
       const isSettled = (state: number, settled: readonly number[]): boolean => {
         if (settled.some((one) => open.has(one))) return true;
-        const possible = new Set(this.#possible(state));
-        return [...open].some((one) => !possible.has(one) && !this.#classes.isStrong(one));
+        return [...open].some((one) => this.#isReleased(one, state));
       };
       if (!go(isSettled)) break;
     }

@@ -176,13 +176,12 @@ export function search<L, V>(
     frontier = frontierOf(options.order, space.size);
   };
   const parts = { space, properties, judge, findings, fairness };
-  /** Whether a property's `without` tells copies apart is known from the first step of each label. */
-  const revisit: Visit<L> = (target, _isNew, label) => {
-    if (target >= 0 && hasForbidden) forbidden(possible, label, options);
-  };
+  const forbiddenBits = hasForbidden
+    ? (label: L) => forbidden(possible, label, options)
+    : undefined;
   const explore = (): boolean => {
     if (checkpoint?.from === undefined) begin();
-    else frontier = resumeSearch(parts, checkpoint.from, revisit);
+    else frontier = resumeSearch(parts, checkpoint.from, forbiddenBits);
     if (judge.isBrief && frontier instanceof Queue) reader = space.reader?.(asked);
     while (frontier.queued > 0) {
       if (isSpent || isOver() || space.size > maxStates) return false;

@@ -51,10 +51,10 @@ export interface Space<L, V> {
   /** Writes the states, so that another space of the same system can go on. Absent where that cannot be done. */
   save?(to: Sink): void;
   /**
-   * Reads the states, in place of {@link begin}. `parents` has where each was found. Tells of the first step of each label
-   * again, in their order.
+   * Reads the saved states, in place of {@link begin}. `parents` has where each was found. The first step of each label is
+   * reported again, in their order. True if transition properties were shown to give their old results on all saved steps.
    */
-  resume?(from: Source, parents: Integers, visit: Visit<L>): void;
+  resume?(from: Source, parents: Integers, visitFrom: (source: number) => Visit<L>): boolean;
   /**
    * The state that the current step really led to, where its target stands for several: under symmetry reduction, or
    * with another key order.

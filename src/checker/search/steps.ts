@@ -94,6 +94,11 @@ export class Steps {
     return this.#classes === undefined ? 0 : this.#classes.at(step);
   }
 
+  /** The bits of the always-possible properties whose path may not take the step. */
+  forbidden(step: number): number {
+    return this.#forbidden?.at(step) ?? 0;
+  }
+
   isForbidden(step: number, which: number): boolean {
     return this.#forbidden !== undefined && ((this.#forbidden.at(step) >> which) & 1) === 1;
   }

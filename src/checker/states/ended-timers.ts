@@ -37,7 +37,8 @@ export function endedTimers(
   return timers.filter((key) => !left.has(key));
 }
 
-function timersOf({ running }: NodeState): readonly string[] {
+/** The armed timers of a node, as {@link timerKey}. */
+export function timersOf({ running }: NodeState): readonly string[] {
   return running.flatMap(({ address, state }) =>
     state.timers.map(({ id }) => timerKey(address, id)),
   );

@@ -1,5 +1,6 @@
 /** Which deliveries are possible, and which messages have to wait (see IdleDelivery). */
 
+import { isAlikeWithin } from '../data/plain-data.ts';
 import type { Envelope, NodeDefinition, NodeState } from '../node/node.ts';
 import { definitionOf, eventOf, runningAt } from '../node/node.ts';
 import type { NodeRun } from '../node/node-run.ts';
@@ -27,11 +28,19 @@ export function idleReason(
   const acts = effects.some(
     (effect) =>
       effect.type === 'send' ||
+      // A timer that starts anew leaves the state as it is, but it fires later.
+      effect.type === 'arm' ||
       (effect.type === 'mark' &&
         (observer !== undefined || (hasHistory && isHistoryMark(effect.name)))),
   );
-  if (acts || (node !== before && nodeKey(node) !== nodeKey(before))) return undefined;
+  if (acts || (node !== before && hasChanged(before, node))) return undefined;
   return `it would change nothing at ${envelope.to}, so it waits`;
+}
+
+/** A new order of keys is a change too: a cache may keep its most recently used entry first. */
+function hasChanged(before: NodeState, after: NodeState): boolean {
+  const contexts = ({ running }: NodeState) => running.map(({ state }) => state.snapshot.context);
+  return nodeKey(before) !== nodeKey(after) || !isAlikeWithin(contexts(before), contexts(after));
 }
 
 function takes(definition: NodeDefinition, node: NodeState, envelope: Envelope): boolean {

@@ -1,0 +1,102 @@
+/**
+ * What a saved search records of the user's code, so that a resumed search can show that the code still behaves the same. The
+ * source text does not show that: a limit may come from the environment or from a file.
+ */
+import { Digest } from '../../model/data/digest.ts';
+import { canonical } from '../../model/data/plain-data.ts';
+import { envelopeKey, nodeKey } from '../../model/relation/state-key.ts';
+import { StateView } from '../../model/relation/state-view.ts';
+import { HasChanged } from '../search/space.ts';
+import type { Evaluation } from './evaluations.ts';
+import type { ActingMove, Move } from './move.ts';
+import type { Moves } from './moves.ts';
+import type { Question } from './question.ts';
+import type { SystemSpace } from './system-space.ts';
+
+/** A digest of every node state, message and observer state, and of every cached step between them. */
+export function digestOfMoves(moves: Moves): string {
+  const digest = new Digest();
+  const ofMove = ({ next, sends, marks, armed }: Move): string =>
+    `${next} ${sends} ${marks} ${armed}`;
+  const ofActing = ({ whole, interrupted }: ActingMove): string =>
+    [whole, ...interrupted].map(ofMove).join(';');
+  for (const { index } of moves.instance.nodes)
+    for (let state = 0; state < moves.statesOf(index); state++) {
+      digest.text(nodeKey(moves.node(index, state)));
+      const { local, deliveries } = moves.known(index, state);
+      if (local !== undefined) {
+        const { steps, operations, lostForces, failedWrites, restarts, expirations } = local;
+        for (const list of [steps, operations, lostForces, failedWrites, restarts])
+          digest.text(list.map(ofActing).join('|'));
+        for (const { move, suspects } of expirations) digest.text(`${ofActing(move)} ${suspects}`);
+      }
+      deliveries.forEach((list = [], envelope) => {
+        for (const move of list) digest.text(`${envelope} ${ofActing(move)}`);
+      });
+    }
+  for (const envelope of moves.envelopes) digest.text(envelopeKey(envelope));
+  const { observedStates } = moves;
+  for (const [number, observation] of observedStates.observations.entries())
+    digest.text(`${canonical(observation)} ${observedStates.knownObservations(number)}`);
+  return digest.hex();
+}
+
+/**
+ * For each transition predicate the steps on which it was evaluated, and a digest of what it read and returned there. Null if
+ * those do not determine its results on all other steps.
+ */
+export type SavedEvaluations =
+  | readonly {
+      readonly steps: readonly (readonly [before: readonly number[], after: readonly number[]])[];
+      readonly digest: string;
+    }[]
+  | null;
+
+export function savedStepEvaluations({ columns }: SystemSpace): SavedEvaluations {
+  const all = columns.evaluations.filter(({ isOfSteps }) => isOfSteps);
+  const hasTrees = all.every(
+    ({ isComplete, entries }) => isComplete && entries.every(({ reads }) => reads !== undefined),
+  );
+  if (!hasTrees) return null;
+  return all.map(({ entries }) => ({
+    steps: entries.map(({ before, after }) => [[...before], [...after]] as const),
+    digest: digestOf(entries),
+  }));
+}
+
+/**
+ * Evaluates the transition predicates again on the saved steps. Equal reads and results mean an equal decision tree, and so
+ * equal results on every step. False if that cannot be shown this way.
+ */
+export function verifyStepEvaluations(
+  { columns, questions }: SystemSpace,
+  saved: SavedEvaluations,
+): boolean {
+  if (saved === null) return false;
+  for (const [position, evaluations] of columns.evaluations
+    .filter(({ isOfSteps }) => isOfSteps)
+    .entries()) {
+    const entries = (saved[position]?.steps ?? []).map(([from, to]): Evaluation => {
+      const [before, after] = [Int32Array.from(from), Int32Array.from(to)];
+      const reads = new Set<Question>();
+      const viewOf = (row: Int32Array, side: 0 | 1) =>
+        questions.view(new StateView(columns.instance, columns.state(row)), side, (question) => {
+          if (question === undefined) throw new HasChanged();
+          reads.add(question);
+        });
+      const result = evaluations.predicate(viewOf(before, 0), viewOf(after, 1));
+      return { before, after, reads: [...reads], result };
+    });
+    if (digestOf(entries) !== saved[position]?.digest) throw new HasChanged();
+    // The audit of key order needs them, too.
+    for (const entry of entries) evaluations.offer(() => entry);
+  }
+  return true;
+}
+
+function digestOf(entries: readonly Evaluation[]): string {
+  const digest = new Digest();
+  for (const { reads = [], result } of entries)
+    digest.text(`${reads.map(({ side, text }) => `${side} ${text}`)} ${result}`);
+  return digest.hex();
+}

@@ -1,0 +1,96 @@
+/** The random walks behind `holds`. A search that is wrong is played by the result of another system. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { assign, createMachine, emit } from 'xstate';
+import { withRandomWalks } from '../../src/checker/random-walks.ts';
+import {
+  check,
+  defineProcess,
+  defineSystem,
+  defineTransitionSystem,
+  type RunFile,
+  replay,
+  send,
+} from '../../src/index.ts';
+import { sized } from '../sizes.ts';
+import { recipes, systemOf } from './random-systems.ts';
+
+const counter = (limit: number) =>
+  defineTransitionSystem({
+    name: 'counter',
+    initial: () => [0],
+    next: (count) => (count < 5 ? [{ label: 'add', state: count + 1 }] : []),
+    properties: ({ invariant, transition }) => [
+      invariant('small', (count) => count <= limit),
+      transition('rises', (before, after) => after > before),
+    ],
+  });
+
+test('a walk overturns a wrong holds of an abstract system', () => {
+  const { verdict, properties, randomWalks } = withRandomWalks(counter(3), {}, check(counter(5)));
+  expect([verdict, randomWalks?.violated]).toEqual(['violated', 'small']);
+  expect(properties[0]?.counterexample).toMatchObject({ initial: 0, steps: { length: 4 } });
+  expect(properties[1]?.verdict).toBe('holds');
+});
+
+/** Both receivers get the message, unless the sender crashes between its two sends. */
+const broadcast = defineSystem({
+  name: 'broadcast',
+  nodes: () => {
+    const machine = createMachine({
+      on: { GO: { actions: emit(send(['a', 'b'], { type: 'NEWS' })) } },
+    });
+    const receiver = defineProcess({
+      machine: createMachine({
+        context: { knows: false },
+        on: { NEWS: { actions: assign({ knows: true }) } },
+      }),
+    });
+    const operations = Array.from({ length: 8 }, () => ({ type: 'GO' }));
+    return { sender: defineProcess({ machine, operations }), a: receiver, b: receiver };
+  },
+  properties: ({ transition }) => [
+    transition('sends to both', (before, after) => {
+      const isSent = before.inFlight.length === 0 && after.inFlight.length > 0;
+      return !isSent || after.inFlight.length === 2;
+    }),
+  ],
+});
+
+test('a walk crashes a node within a step, and its counterexample replays', () => {
+  const faultless = check(broadcast, { scope: { copies: 1 } });
+  expect(faultless.verdict).toBe('holds');
+  const wrong = { ...faultless, distinct: 4000 };
+  const { verdict, properties } = withRandomWalks(broadcast, { scope: { crashes: 1 } }, wrong);
+  expect(verdict).toBe('violated');
+  expect(replay(broadcast, properties[0]?.counterexample as RunFile).same).toBe(true);
+});
+
+test('walks stay within the scope and the bounds: they never contradict the search of a random system', () => {
+  let walked = 0;
+  fc.assert(
+    fc.property(recipes, (recipe) => {
+      const options = { scope: recipe.scope, maxStates: 500 };
+      const all = check(systemOf(recipe), { ...options, stopAtViolation: false });
+      const properties = all.properties
+        .filter((one) => one.verdict === 'holds')
+        .map((one) => one.name);
+      const { randomWalks } = check(systemOf(recipe), {
+        ...options,
+        properties,
+        randomWalks: true,
+      });
+      expect(randomWalks?.violated).toBeUndefined();
+      walked += randomWalks?.steps ?? 0;
+    }),
+    { seed: 37, numRuns: sized(300, 20) },
+  );
+  expect(walked).toBeGreaterThan(200);
+});
+
+test('a check without any property does not hold', () => {
+  expect(check(counter(5), { properties: [] })).toMatchObject({
+    verdict: 'unknown',
+    complete: true,
+  });
+});

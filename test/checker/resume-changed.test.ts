@@ -1,0 +1,86 @@
+/** A saved search must not be resumed after the system has changed in any state, however rare. The source text stays the same. */
+import { expect, test } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { type AnySystem, check, defineProcess, defineSystem, type View } from '../../src/index.ts';
+import { MemoryFile } from './memory-file.ts';
+
+type Part =
+  | 'invariant'
+  | 'transition'
+  | 'messages'
+  | 'goal'
+  | 'constraint'
+  | 'widened'
+  | 'without'
+  | 'guard';
+
+const countsOf = ({ all }: View): string =>
+  all.map((one) => (one.up ? (one.context as { count: number }).count : -1)).join();
+
+/** Two counters up to 59. The changed part behaves differently in one state of the 3,600. */
+function counters(changed?: Part): AnySystem {
+  const isRare = (part: Part, view: unknown): boolean =>
+    changed === part && countsOf(view as View) === '20,31';
+  const machine = createMachine({
+    context: { count: 0 },
+    on: {
+      UP: {
+        guard: ({ context }) => context.count < 59,
+        actions: assign({ count: ({ context }) => context.count + 1 }),
+      },
+      STAY: {
+        guard: ({ context }) => changed === 'guard' && context.count === 7,
+        actions: assign({}),
+      },
+    },
+  });
+  const counter = defineProcess({
+    machine,
+    choices: [{ event: { type: 'UP' } }, { event: { type: 'STAY' } }],
+  });
+  return defineSystem({
+    name: 'counters',
+    nodes: () => ({ a: counter, b: counter }),
+    constraint: (view) =>
+      !isRare('constraint', view) &&
+      (changed === 'widened' || countsOf(view as unknown as View) !== '9,30'),
+    properties: ({ invariant, transition, alwaysPossible }) => [
+      invariant(
+        'invariant',
+        (view) => countsOf(view as unknown as View) !== '' && !isRare('invariant', view),
+      ),
+      transition(
+        'transition',
+        (_, after) => countsOf(after as unknown as View) !== '' && !isRare('transition', after),
+      ),
+      transition(
+        'messages',
+        (_, after) => after.inFlight.length === 0 && !isRare('messages', after),
+      ),
+      alwaysPossible('goal', (view) => !isRare('goal', view), {
+        without: (decision) => changed === 'without' && decision.type === 'choose',
+      }),
+    ],
+  }) as AnySystem;
+}
+
+function resumed(changed: Part | undefined, properties: readonly string[]) {
+  const file = new MemoryFile();
+  check(counters(), { properties, maxStates: 3000, keeping: { to: () => file } });
+  const keeping = { from: () => file.source(), to: () => new MemoryFile() };
+  return check(counters(changed), { properties, keeping });
+}
+
+test.each<[Part, string]>([
+  ['invariant', 'invariant'],
+  ['transition', 'transition'],
+  ['messages', 'messages'],
+  ['goal', 'goal'],
+  ['without', 'goal'],
+  ['constraint', 'invariant'],
+  ['widened', 'invariant'],
+  ['guard', 'invariant'],
+])('a change of the part "%s" is noticed', (part, property) => {
+  expect(resumed(undefined, [property])).toMatchObject({ verdict: 'holds', distinct: 3599 });
+  expect(() => resumed(part, [property])).toThrow(/when the check was saved/);
+});
