@@ -235,8 +235,7 @@ export function growthIn(
 export function summary<L>(result: SearchResult<L>) {
   let verdict: Verdict = 'holds';
   for (const property of result.verdicts) verdict = worse(verdict, property.verdict);
-  // A search without properties has counted states, but shown nothing.
-  if (!result.complete || result.verdicts.length === 0) verdict = worse(verdict, 'unknown');
+  if (!result.complete) verdict = worse(verdict, 'unknown');
   const { complete, distinct, generated, depth, levels, outside, bounds, keyOrder } = result;
   const counts = { verdict, complete, distinct, generated, depth, levels, outside, bounds };
   if (keyOrder === 'exact') return { ...counts, keyOrder };

@@ -60,5 +60,11 @@ export function check(
     system.kind === 'transition-system'
       ? checkTransitionSystem(system, legal)
       : checkSystem(system, legal);
+  // If every property was skipped, the search has shown nothing.
+  if (
+    result.properties.length === 0 &&
+    (result.notAsked.length > 0 || options.properties !== undefined)
+  )
+    return { ...result, verdict: 'unknown' };
   return options.randomWalks === true ? withRandomWalks(system, options, result) : result;
 }

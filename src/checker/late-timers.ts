@@ -7,7 +7,7 @@ import { keepsDelivered } from '../model/system/network.ts';
 import type { FullQuestion } from './question.ts';
 import { type Edge, edgesOnCycles } from './search/components.ts';
 import type { SearchResult } from './search/search.ts';
-import type { Decisions } from './search/space.ts';
+import { type Decisions, NeedsStates } from './search/space.ts';
 import type { Judged } from './search/verdicts.ts';
 import { endedBy, timerKey, timersOf } from './states/ended-timers.ts';
 import type { Moves } from './states/moves.ts';
@@ -49,8 +49,8 @@ function canStarve(
   // A message that stays in the network can be delivered again and again.
   if (keepsDelivered(instance.network) && moves.envelopes.length > 0) return true;
   if (result.outside === 0 && !mayCycle(moves)) return false;
-  // Fingerprints keep no states to look at.
-  return space.again === undefined || starvesInGraph(question, space);
+  if (space.again === undefined) throw new NeedsStates();
+  return starvesInGraph(question, space);
 }
 
 /**

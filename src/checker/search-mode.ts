@@ -3,6 +3,7 @@ import { UserMistake } from '../model/data/errors.ts';
 import { withExactKeys } from '../model/data/plain-data.ts';
 import { CoreIsFull } from './core/instance.ts';
 import { RepresentationMatters } from './representations/audit.ts';
+import { NeedsStates } from './search/space.ts';
 import { OrderCounts } from './symmetry/renaming.ts';
 
 /** A search starts with the fastest settings, and gives up one whenever it finds that the model needs it to. */
@@ -13,6 +14,8 @@ export interface SearchMode {
   readonly mayReduce: boolean;
   /** Whether the WebAssembly core may be used. It has four gigabytes at most, and the process may have more. */
   readonly mayUseCore: boolean;
+  /** Whether fingerprints may replace the states, if the options ask for that. */
+  readonly mayDropStates: boolean;
   /** Under symmetry reduction: the paths of the arrays that are sequences. All others are sets. */
   readonly sequences: readonly string[];
 }
@@ -34,11 +37,11 @@ export function withRestarts<T>(
   saved?: Partial<SearchMode>,
 ): T {
   let mode: SearchMode = {
-    hasExactKeys: options.exactKeyOrder ?? false,
-    mayReduce: options.reduce ?? true,
+    hasExactKeys: options.exactKeyOrder === true || saved?.hasExactKeys === true,
+    mayReduce: options.reduce !== false && saved?.mayReduce !== false,
+    mayDropStates: true,
     mayUseCore: true,
     sequences: [],
-    ...saved,
   };
   for (;;) {
     if (mode.hasExactKeys) rejectSymmetry(system, options);
@@ -56,6 +59,7 @@ function modeAfter(error: unknown, mode: SearchMode): SearchMode {
     return { ...mode, hasExactKeys: true };
   if (error instanceof ReductionIsVisible && mode.mayReduce) return { ...mode, mayReduce: false };
   if (error instanceof CoreIsFull && mode.mayUseCore) return { ...mode, mayUseCore: false };
+  if (error instanceof NeedsStates && mode.mayDropStates) return { ...mode, mayDropStates: false };
   if (error instanceof OrderCounts && !mode.sequences.includes(error.place))
     return { ...mode, sequences: [...mode.sequences, error.place] };
   throw error;

@@ -98,7 +98,8 @@ function spaceOf(
   reduce: boolean,
 ): SystemSpace {
   const { instance, timing, scope, bounds, beginning } = question;
-  const { store, order, threads = 1 } = options;
+  const { order, threads = 1 } = options;
+  const store = mode.mayDropStates ? options.store : 'exact';
   if (bounds !== undefined) {
     if (store === 'fingerprints')
       throw new UserMistake(

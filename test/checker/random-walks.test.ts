@@ -88,7 +88,7 @@ test('walks stay within the scope and the bounds: they never contradict the sear
   expect(walked).toBeGreaterThan(200);
 });
 
-test('a check without any property does not hold', () => {
+test('a check that skips every property does not hold', () => {
   expect(check(counter(5), { properties: [] })).toMatchObject({
     verdict: 'unknown',
     complete: true,

@@ -6,6 +6,7 @@ import type { RoutedEnvelope } from '../../model/node/node.ts';
 import { StateView } from '../../model/relation/state-view.ts';
 import type { View } from '../../model/system/view.ts';
 import { breathe } from '../search/pace.ts';
+import { NeedsStates } from '../search/space.ts';
 import type { Columns, Parts } from '../states/columns.ts';
 import { type Evaluation, Evaluations } from '../states/evaluations.ts';
 import type { Question } from '../states/question.ts';
@@ -39,7 +40,7 @@ export function auditPredicates(space: AuditedSpace, audit: Audit): void {
   for (const evaluations of space.columns.evaluations) {
     if (auditing(() => repeat(space, evaluations, audit)) === 'same reads') continue;
     // A short circuit hid the other reads from the search, so one evaluation does not stand for all states with its reads.
-    if (space.scan === undefined) throw new RepresentationMatters();
+    if (space.scan === undefined) throw new NeedsStates();
     const { predicate, isOfSteps } = evaluations;
     const all = new Evaluations(predicate, isOfSteps);
     space.scan(isOfSteps, (rows) =>

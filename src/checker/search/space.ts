@@ -10,6 +10,9 @@ export type Visit<L> = (target: number, isNew: boolean, label: L) => void;
 /** Thrown where the states that were kept are not those of the system as it is now. */
 export class HasChanged extends Error {}
 
+/** Thrown after a search that kept only fingerprints, if its verdict needs another look at the states. */
+export class NeedsStates extends Error {}
+
 /** The target of a step out of the constraint: it is counted and goes no further. */
 export const outsideConstraint = -1;
 /** The target of a step over the boundary: it is not even counted. */

@@ -34,6 +34,7 @@ export interface Question {
   readonly order: Order;
   /** Whether states are counted up to exchanges of symmetric nodes. */
   readonly symmetry: boolean;
+  readonly exactKeyOrder?: boolean;
   /** Threads for a search that takes long; undefined: one for each core, within a limit. */
   readonly workers: number | undefined;
   /** The file in which a check that ends early is kept, and from which it goes on. */
@@ -75,7 +76,7 @@ export async function answer(
 ): Promise<Answer> {
   const { typed, cwd, parameters, timing, scope, maxStates, maxSeconds, counterexamples } =
     question;
-  const { store, order, symmetry } = question;
+  const { store, order, symmetry, exactKeyOrder = false } = question;
   const named = loaded ?? (await namedSystem(typed, cwd, question.undo));
   const saved =
     question.save === undefined ? undefined : await savedCheck(question.save, question, named);
@@ -97,21 +98,30 @@ export async function answer(
   try {
     // The numbers of states are compared, so every state must be visited.
     const whole = question.isToBeConfirmed ? { reduce: false, stopAtViolation: false } : {};
-    const result = check(named.system, {
+    const checked = check(named.system, {
       ...options,
       ...whole,
       store,
       order,
       symmetry,
+      exactKeyOrder,
+      randomWalks: true,
       threads,
       ...(counterexamples === undefined ? {} : { counterexamples }),
       ...(saved === undefined ? {} : { keeping: saved.keeping }),
     });
+    // Exit code 0 must not come from a system that claims nothing.
+    const result: CheckResult =
+      checked.properties.length === 0 ? { ...checked, verdict: 'unknown' } : checked;
     const answered = { result, seconds: seconds(), stop, isSaved: saved?.finish(result) === true };
     if (!question.isToBeConfirmed || !result.complete) return answered;
     // Where nothing is lost, the check may have taken more copies of equal messages than it was asked for.
     const copies = result.scope && { scope: { ...scope, copies: result.scope.copies } };
-    const model = exportPromela(named.system, { ...options, ...copies });
+    const model = exportPromela(named.system, {
+      ...options,
+      ...copies,
+      exactKeyOrder: result.keyOrder === 'exact',
+    });
     return model === undefined ? answered : { ...answered, model };
   } catch (error) {
     throw asMistakeOf(named, error);

@@ -40,6 +40,7 @@ export interface CheckArguments {
   readonly fingerprints?: boolean;
   readonly depthFirst?: boolean;
   readonly symmetry?: boolean;
+  readonly exactKeyOrder?: boolean;
   readonly workers?: number;
   readonly save?: string;
   readonly export?: readonly string[];
@@ -79,6 +80,7 @@ export async function checkCommand(
     store: given.fingerprints === true ? 'fingerprints' : 'exact',
     order: given.depthFirst === true ? 'depth-first' : 'breadth-first',
     symmetry: given.symmetry === true,
+    exactKeyOrder: given.exactKeyOrder === true,
     workers: given.workers,
     save: given.save,
     isToBeConfirmed: given.confirm !== undefined,
@@ -335,6 +337,7 @@ function commandOf({ typed }: NamedSystem, given: CheckArguments, io: Io): strin
   if (given.fingerprints === true) words.push('--fingerprints');
   if (given.depthFirst === true) words.push('--depth-first');
   if (given.save !== undefined) words.push('--save', given.save);
+  if (given.exactKeyOrder === true) words.push('--exact-key-order');
   if (given.symmetry === true) words.push('--symmetry');
   return `${io.calledAs} ${shellCommand(words)}`;
 }

@@ -30,7 +30,7 @@ import {
 /**
  * The contract of `check --json`, beside it `reduced`, `notAsked` and, where they matter, `symmetry`, `order`,
  * `outside`, `merged`, `omission`, `growth`, `lostContexts`, `unheard`, `fairness`,
- * `confirmation`, `saved`, `alsoChecked`.
+ * `confirmation`, `saved`, `alsoChecked`, `keyOrder`, `assumptions`, `randomWalks`.
  */
 export function checkJson(
   { result, seconds, isSaved, alsoChecked }: Answer,
@@ -39,7 +39,7 @@ export function checkJson(
   const { system, parameters, timing, scope, verdict, complete, distinct, generated } = result;
   const { depth, properties, reduced, order, notAsked, fairness, outside, merged, omission } =
     result;
-  const { symmetry, growth, lostContexts, unheard } = result;
+  const { symmetry, growth, lostContexts, unheard, keyOrder, assumptions, randomWalks } = result;
   return {
     system,
     parameters,
@@ -63,6 +63,9 @@ export function checkJson(
     ...(lostContexts === undefined ? {} : { lostContexts }),
     ...(unheard === undefined ? {} : { unheard }),
     ...(fairness === undefined ? {} : { fairness }),
+    ...(keyOrder === undefined ? {} : { keyOrder }),
+    ...(assumptions === undefined ? {} : { assumptions }),
+    ...(randomWalks === undefined ? {} : { randomWalks }),
     ...(confirmation === undefined ? {} : { confirmation }),
     ...(isSaved === true ? { saved: true } : {}),
     ...(alsoChecked === undefined ? {} : { alsoChecked }),
@@ -109,13 +112,15 @@ export function checkText(
     wrapped(`${result.system}${set === '' ? '' : `, ${set}`}`, width, 0, 2),
     wrapped(paintVerdict(result.verdict, verdict, hasColour), width),
     wrapped(
-      `${countsWords(result)}, ${seconds} s${symmetryWords(result)}${reducedWords(result)}${outsideWords(result)}${omissionWords(result)}`,
+      `${countsWords(result)}, ${seconds} s${symmetryWords(result)}${reducedWords(result)}${outsideWords(result)}${omissionWords(result)}${keyOrderWords(result)}`,
       width,
     ),
     ...alsoChecked.map((one) => wrapped(alsoCheckedWords(one), width)),
     '\n',
     propertyTable(result.properties, io),
     ...openNote(result, details),
+    ...samplingNote(result, details),
+    ...randomWalkNote(result, width),
     ...lostContextsWarning(result, width),
     unheardWarning(result.unheard, width),
     ...growthNote(result, width),
@@ -143,6 +148,36 @@ function openNote(
   const rest = open === 1 ? 'the property that is' : 'the properties that are';
   const how = `To go on with ${rest} still unknown, mend this first, or add --counterexamples 2.`;
   return ['\n', wrapped(how, io.width)];
+}
+
+function keyOrderWords({ keyOrder }: CheckResult): string {
+  return keyOrder === 'exact' ? '; states that differ in key order were counted separately' : '';
+}
+
+function samplingNote(
+  { keyOrder, verdict, symmetry }: CheckResult,
+  { io }: CheckDetails,
+): readonly string[] {
+  if (keyOrder !== 'sampled' || verdict !== 'holds') return [];
+  const option = `add --exact-key-order${symmetry === undefined ? '' : ' and leave out --symmetry'}`;
+  return [
+    '\n',
+    wrapped(`To check every key order, ${option}. That can take many more states.`, io.width),
+  ];
+}
+
+function randomWalkNote({ randomWalks, keyOrder }: CheckResult, width: number): readonly string[] {
+  if (randomWalks?.violated === undefined) return [];
+  const cause = {
+    exact: 'The search ran out of budget before it got there.',
+    sampled:
+      'The search missed it, probably because it depends on key order: --exact-key-order shows that.',
+    none: 'The search missed it. Either the system depends on something outside its state, or this is a bug in Counterpoint: please report it.',
+  }[keyOrder ?? 'none'];
+  return [
+    '\n',
+    wrapped(`A random walk after the search violated ${randomWalks.violated}. ${cause}`, width),
+  ];
 }
 
 function symmetryWords({ symmetry }: CheckResult): string {
@@ -245,7 +280,7 @@ function counterexample(result: CheckResult, details: CheckDetails): readonly st
   const parts = [
     '\n',
     wrapped(
-      `${result.order === 'depth-first' ? 'A way' : 'A shortest way'} to violate ${property.name} (${counted(steps, 'step')}):`,
+      `${result.order === 'depth-first' || result.randomWalks?.violated !== undefined ? 'A way' : 'A shortest way'} to violate ${property.name} (${counted(steps, 'step')}):`,
       io.width,
     ),
     `${shown.join('\n')}\n`,
