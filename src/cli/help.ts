@@ -126,6 +126,9 @@ as a check that was never stopped.
 of a commit: the verdicts are the same, and there are fewer states. If a property or a machine distinguishes
 these nodes, the check is refused, and the message names the difference.
 
+States that differ only in the order of object keys count as one, unless the check finds that the order
+matters. If it could test only a sample of the orders, the verdict says so; --exact-key-order checks them all.
+
 --confirm spin checks the same model with Spin and compares verdicts and numbers of states; it needs spin
 and gcc. --export promela prints the model for Spin instead of the answer.
 

@@ -208,6 +208,7 @@ export function programOf(
     )
     .option('--save <file>', 'keep a check there that ends early; the same command goes on from it')
     .option('--symmetry', 'count states once that differ only by an exchange of symmetric nodes')
+    .option('--exact-key-order', 'count states separately that differ in the order of object keys')
     .option(
       '--confirm <tool>',
       'spin: check the same model with Spin, if spin and gcc are installed',

@@ -61,7 +61,7 @@ function propertyResult(property: CheckedProperty, position: number): PropertyRe
       reason === 'bounds'
         ? 'it depends on states beyond the bounds of the system'
         : reason === 'late timers'
-          ? 'it depends on what follows a time-out, which waits for messages that can arrive again'
+          ? 'it depends on a timer that may never fire, because messages or choices can go on forever'
           : 'the history of the clients is too long to be judged';
     return { ...common, status: 'open', word: 'not known', note };
   }

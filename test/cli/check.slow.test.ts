@@ -15,7 +15,15 @@ export const system = {
   kind: 'transition-system', name: 'mute', initial: () => ['a'], next: () => [], properties: [],
 };`;
 
+const votes = `
+export const system = {
+  kind: 'transition-system', name: 'votes', initial: () => [{}],
+  next: (s) => [...'abcdefg'].filter((v) => !s[v]).map((v) => ({ label: v, state: { ...s, [v]: true } })),
+  properties: [{ kind: 'invariant', name: 'few', holds: (s) => Object.keys(s).length <= 7 }],
+};`;
+
 const folder = folderWith({
+  'votes.mjs': votes,
   'mute.mjs': mute,
   'counter.mjs': modules.counter,
   'broken.ts': modules.broken,
@@ -25,10 +33,28 @@ afterAll(() => folder.remove());
 
 const small = 'check two-phase-commit --set participants=1 --scope crashes=0';
 
-test('a system that states no property is told that nothing was asked', async () => {
+test('a system without a property does not hold', async () => {
   const { code, out } = await counterpoint(['check', folder.file('mute.mjs')]);
+  expect(code).toBe(3);
+  expect(out).toContain('unknown: no property was evaluated');
+});
+
+test('a verdict that rests on a sample of key orders says so, and the exact check does not', async () => {
+  const line = ['check', folder.file('votes.mjs')];
+  const { code, out } = await counterpoint(line);
   expect(code).toBe(0);
-  expect(out).toContain('holds, since nothing was asked: no property is claimed here');
+  expect(out.replace(/\s+/g, ' ')).toMatch(/holds .*assuming .* order of keys .*--exact-key-order/);
+  const sampled = JSON.parse((await counterpoint([...line, '--json'])).out);
+  expect(sampled).toMatchObject({
+    distinct: 2 ** 7,
+    keyOrder: 'sampled',
+    assumptions: { length: 1 },
+  });
+  expect(sampled.randomWalks.steps).toBeGreaterThan(50);
+  const exact = JSON.parse((await counterpoint([...line, '--json', '--exact-key-order'])).out);
+  // The arrangements of up to seven of seven keys: OEIS A000522.
+  expect(exact).toMatchObject({ verdict: 'holds', distinct: 13_700, keyOrder: 'exact' });
+  expect(exact.assumptions).toBeUndefined();
 });
 
 test('a search that stops at a violation says how to learn the rest', async () => {

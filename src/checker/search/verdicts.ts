@@ -21,7 +21,7 @@ import type { Steps } from './steps.ts';
 /**
  * Why a verdict is unknown. `unfinished`: not every state was visited, or not everything was asked of them;
  * `bounds`: it hangs on what lies beyond the constraint or the boundary of the system; `history`: the budget for
- * one history was spent; `late timers`: time-outs wait for messages that can arrive again without end.
+ * one history was spent; `late timers`: a timer can starve under synchronous timing.
  */
 export type WhyUnknown = 'unfinished' | 'bounds' | 'history' | 'late timers';
 

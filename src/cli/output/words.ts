@@ -46,21 +46,23 @@ export function describeOutcome(
 
 /** The verdict of a check, with its scope and timing. */
 export function checkVerdictWords(result: CheckResult, stoppedBy: string | undefined): string {
-  const { verdict, complete, scope, timing, fairness, properties } = result;
+  const { verdict, complete, scope, timing, fairness, properties, assumptions = [] } = result;
   const within =
     scope === undefined
       ? ''
       : ` within ${describeScope(scope).replaceAll(' <= ', `${nonBreakingSpace}<=${nonBreakingSpace}`)}`;
   const fair = fairness === undefined ? '' : `; fairness: ${fairness}`;
   const under = `${timing === undefined ? '' : `, ${timing} timing`}${fair}`;
+  const assuming =
+    assumptions.length === 0 ? '' : `, assuming that ${assumptions.join(' and that ')}`;
   switch (verdict) {
     case 'holds':
-      return properties.length === 0
-        ? `holds, since nothing was asked: no property is claimed here${within}${under}`
-        : `holds in every reachable state${within}${under}${emptyWords(properties)}`;
+      return `holds in every reachable state${within}${under}${assuming}${emptyWords(properties)}`;
     case 'violated':
       return `violated${within}${under}${complete ? '' : '; the search stopped there'}`;
     case 'unknown':
+      if (complete && properties.length === 0)
+        return `unknown${within}${under}: no property was evaluated, so the states were only counted`;
       return `unknown${within}${under}: ${stoppedBy ?? whyUnknown(result)}, and nothing was violated in what was covered`;
   }
 }
@@ -78,7 +80,7 @@ function whyUnknown({ complete, properties, bounds }: CheckResult): string {
   if (!complete) return 'the budget of states was spent';
   const open = properties.filter(({ reason }) => reason === 'bounds').map(({ name }) => name);
   if (properties.some(({ reason }) => reason === 'late timers'))
-    return 'time-outs wait for messages, and on this network each can arrive again without end; ask under asynchronous timing';
+    return 'a timer fires only when no message or choice is pending, and here these can go on forever; use --timing asynchronous or timed';
   return open.length === 0
     ? 'the budget for a history was spent'
     : `whether ${open.join(' and ')} ${open.length === 1 ? 'holds' : 'hold'} hangs on what lies beyond ${boundsWords(bounds)}, which is part of the question`;
@@ -119,7 +121,7 @@ export function propertyNote({
   reason,
 }: PropertyVerdict & { readonly reason?: string }): string {
   if (reason === 'bounds') return 'hangs on what lies beyond the bounds';
-  if (reason === 'late timers') return 'hangs on what follows a time-out';
+  if (reason === 'late timers') return 'depends on a timer that may never fire';
   if (!exercised && kind === 'linearizable') return 'no operation was ever answered';
   if (!exercised)
     return verdict === 'unknown'
