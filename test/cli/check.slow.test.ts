@@ -87,6 +87,7 @@ describe('check --json', () => {
         'depth',
         'properties',
         'seconds',
+        'randomWalks',
         'reduced',
         'notAsked',
       ].sort(),

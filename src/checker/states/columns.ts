@@ -94,7 +94,10 @@ export class Columns {
   outside(row: Int32Array): number | undefined {
     const view = new StateView(this.instance, this.state(row));
     const result = outsideOf(this.instance.system, view);
-    this.#bounds.offer(() => ({ before: row, after: row, reads: undefined, result }));
+    this.#bounds.offer(() => {
+      const copy = row.slice();
+      return { before: copy, after: copy, reads: undefined, result };
+    });
     return result;
   }
 

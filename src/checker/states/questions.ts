@@ -15,7 +15,7 @@ import { Question } from './question.ts';
 export interface Cursor {
   /** The value of a column. */
   read(column: number): number;
-  /** The values of all columns. */
+  /** A copy of the values of all columns. */
   row(): Int32Array;
   /** The clients' history. */
   readonly history: ClientHistory;

@@ -18,7 +18,8 @@ export class ValuesCursor implements Cursor {
   }
 
   row(): Int32Array {
-    return this.values;
+    // Symmetry reduction reuses its arrays.
+    return this.values.slice();
   }
 
   get history(): ClientHistory {
