@@ -1,6 +1,9 @@
 /** Whether the workflows of several orchestrators make progress, and which of them leads. */
+
 import type { Unfinished } from '../../model/machine/process.ts';
 import type { LiveProcess, ProcessView, View } from '../../model/system/view.ts';
+import { exhaustedBound } from '../../protocols/logs/raft/bounds.ts';
+import type { ServerContext } from '../../protocols/logs/raft/core/state.ts';
 import { entriesOf } from '../services/table.ts';
 import type { GroupContext } from './agreement/group-rules.ts';
 import type { JournalContext } from './journal.ts';
@@ -37,7 +40,9 @@ export function openWorkflows(view: View): readonly string[] {
 export function unfinishedAtGroup(view: View, coordination: string): Unfinished | undefined {
   const open = openWorkflows(view);
   if (open.length === 0) return undefined;
-  const waitsFor = missingQuorum(view, coordination);
+  const waitsFor =
+    missingQuorum(view, coordination) ??
+    (coordination === 'raft' ? exhaustedBound(liveAt<ServerContext>(view, 'server')) : undefined);
   if (waitsFor !== undefined) return { what: inWords(open), waitsFor };
   const leader = leadingJournal(view);
   if (leader === undefined) return { what: `${inWords(open)}, and no orchestrator leads` };

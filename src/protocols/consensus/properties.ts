@@ -1,9 +1,8 @@
 /**
- * The properties that every protocol of consensus has (agreement, validity, integrity), over what its
- * processes mark: `proposed` with `{ value }` when a process may begin to speak for a value, and `decided`
- * with `{ value }` once its decision may be relied upon. Values are plain data and stay opaque. Who must
- * decide, and when it may rightly wait, each protocol says itself; the contract suite
- * (test/contract/consensus.slow.test.ts) asks it of all.
+ * The properties of every consensus protocol: agreement, validity and integrity. They read two marks: `proposed` with
+ * `{ value }` when a process starts to propose a value, and `decided` with `{ value }` once its decision is final.
+ * Values are opaque plain data. Each protocol states its own termination property, which the contract suite
+ * (test/contract/consensus.slow.test.ts) requires.
  */
 
 import { canonical } from '../../model/data/plain-data.ts';
@@ -12,7 +11,7 @@ import { invariant } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 
-/** What the observer knows; values are kept as their canonical text. */
+/** The observer's state. Values are stored as canonical strings. */
 export interface ObservedConsensus {
   /** Every value that was ever proposed, sorted. */
   readonly proposed: readonly string[];
@@ -20,7 +19,7 @@ export interface ObservedConsensus {
   readonly decided: Readonly<Record<Address, string>>;
 }
 
-/** What stands in `decided` for a process that has decided two values; no canonical text is equal to it. */
+/** The entry of `decided` for a process that has decided two values. It differs from every canonical string. */
 const changed = 'changed';
 
 const initial: ObservedConsensus = { proposed: [], decided: {} };
@@ -34,13 +33,13 @@ export function including<T extends string | number>(
   return [...members, member].sort((a, b) => (a < b ? -1 : 1));
 }
 
-/** Folds the marks of consensus; a protocol that observes more hands on what it keeps beside. */
+/** Folds the marks of consensus. A protocol that observes more calls {@link observeConsensus} from its own observer. */
 export const consensusObserver: Observer<ObservedConsensus> = {
   initial,
   on: observeConsensus,
 };
 
-/** What the observer makes of a mark, in an observation that may hold more. */
+/** Applies a mark to an observer state, which may have further fields. */
 export function observeConsensus<O extends ObservedConsensus>(
   observed: O,
   { name, process, data }: Parameters<Observer<O>['on']>[1],
@@ -57,7 +56,7 @@ export function observeConsensus<O extends ObservedConsensus>(
   return { ...observed, decided: { ...observed.decided, [process]: now } };
 }
 
-/** The view, as far as these properties look: any system whose observer keeps {@link ObservedConsensus}. */
+/** The part of the view that these properties read, in any system whose observer keeps {@link ObservedConsensus}. */
 export type ConsensusView<O extends ObservedConsensus = ObservedConsensus> = Pick<
   View<Record<never, never>, O>,
   'parameters' | 'all' | 'observed' | 'isUp' | 'isConnected' | 'records'

@@ -1,16 +1,16 @@
 /**
- * The lives of a process that a crash makes forget everything but their number. Requests of different lives must
- * differ: servers answer a number that they know with what they answered before, and execute nothing.
+ * Incarnation numbers, for a process that persists nothing else. Requests of different incarnations must differ,
+ * because a server responds to a known request number from its cache without executing anything.
  */
-/** What such a process has on its disk: the number of a life, forced before anything is sent in it. */
+/** The process's only record: its incarnation number, forced before it sends anything. */
 export type IncarnationRecord = number;
 
-/** The number of the life that begins with a restart. The first life writes nothing, since none is before it. */
+/** The incarnation number after a restart. The first incarnation writes no record. */
 export function nextIncarnation(records: readonly IncarnationRecord[]): number {
   return (records.at(-1) ?? 1) + 1;
 }
 
-/** What a client begins with at first, and after each crash. */
+/** The input of a client at its first start and after each crash. */
 export const withIncarnations = <Input extends object>(input: Input) => ({
   input,
   recover: (records: readonly IncarnationRecord[]) => ({
@@ -19,10 +19,10 @@ export const withIncarnations = <Input extends object>(input: Input) => ({
   }),
 });
 
-/** More requests than a client makes in one life. */
+/** More requests than a client makes in one incarnation. */
 const serialsPerIncarnation = 1_000_000_000;
 
-/** The number before the first request of a life, for clients whose requests are identified by one number alone. */
+/** The serial number before an incarnation's first request, for clients that identify requests by one number. */
 export function serialBefore(life: number): number {
   return (life - 1) * serialsPerIncarnation;
 }

@@ -1,10 +1,10 @@
 /**
- * The properties that every protocol of a replicated log has (agreement per index, prefix, validity, integrity),
- * over what its processes mark: `proposed` with `{ command }` when a command may begin to be replicated, and
- * `applied` with `{ index, command }` when a process applies it to its state machine; a process whose state
- * machine takes over that of another up to an index marks `installed` with `{ index }`. Indices count from 1.
- * Commands are plain data and stay opaque; what a protocol appends by itself (a no-op) has the command null,
- * which needs no proposal. A state machine that a crash forgets is built anew from the first index on.
+ * The properties of every replicated log: agreement per index, prefix, validity and integrity. They read three marks:
+ * `proposed` with `{ command }` when replication of a command may start, `applied` with `{ index, command }` when a
+ * process applies it, and `installed` with `{ index }` when a process installs a snapshot.
+ *
+ * Indexes start at 1. Commands are opaque plain data. A no-op has the command null and needs no proposal. After a
+ * crash, a volatile state machine is rebuilt from the first index.
  */
 
 import { heldEverywhere, type Lists, longest, sharedPlaces } from '../../model/data/once.ts';
@@ -15,28 +15,30 @@ import { invariant } from '../../model/system/property.ts';
 import type { ObservedMark, Observer } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 
-/** What the observer knows; commands are kept as their canonical text. */
+/** The observer's state. Commands are stored as canonical strings. */
 export interface ObservedLog {
   /** Every command that was ever proposed, sorted. */
   readonly proposed: readonly string[];
-  /** What each process has applied, by position; some positions hold a word that is no canonical text. */
+  /** The commands that each process has applied, by position, or one of the placeholders below. */
   readonly applied: Readonly<Record<Address, readonly string[]>>;
 }
 
-/** Below an index that was applied, where nothing was. */
+/** A gap below an applied index. */
 const missing = 'missing';
-/** Taken over with the state machine of another process. */
+/** Covered by an installed snapshot. */
 const installed = 'installed';
 /** Applied twice, with different commands. */
 const changed = 'changed';
 
-/** Folds the marks of a replicated log; a protocol that observes more hands them on from its own observer. */
+/**
+ * Folds the marks of a replicated log. A protocol that observes more calls {@link observeLog} from its own observer.
+ */
 export const replicatedLogObserver: Observer<ObservedLog> = {
   initial: { proposed: [], applied: {} },
   on: observeLog,
 };
 
-/** What the observer makes of a mark, in an observation that may hold more. */
+/** Applies a mark to an observer state, which may have further fields. */
 export function observeLog<O extends ObservedLog>(
   observed: O,
   { name, process, data }: ObservedMark,
@@ -86,10 +88,10 @@ function withApplied<O extends ObservedLog>(
   return withLog(observed, process, log.with(index - 1, now));
 }
 
-/** The view, as far as these properties look: any system whose observer keeps {@link ObservedLog}. */
+/** The part of the view that these properties read, in any system whose observer keeps {@link ObservedLog}. */
 export type ReplicatedLogView = Pick<View<Record<never, never>, ObservedLog>, 'observed'>;
 
-/** Whether a text is in a sorted list. */
+/** Whether a string is in a sorted list. */
 function isAmong(sorted: readonly string[], text: string): boolean {
   return sorted[placeIn(sorted, (one) => one < text)] === text;
 }
@@ -100,7 +102,7 @@ const someApplied = (view: ReplicatedLogView): boolean => logs(view).length > 0;
 const isCommand = (text: string): boolean =>
   text !== missing && text !== installed && text !== changed;
 
-/** Whether a rule holds at every place of the logs. */
+/** Whether a predicate holds at every position of the logs. */
 const inAllLogs = (holdsAt: (logs: readonly (readonly string[])[], place: number) => boolean) =>
   heldEverywhere<Lists<string>>(longest, sharedPlaces, (applied, place) =>
     holdsAt(Object.values(applied), place),
@@ -144,7 +146,7 @@ const areProposed = heldEverywhere<ObservedLog>(
     }),
 );
 
-/** Whether a sorted list has all texts of another one. */
+/** Whether one sorted list contains all strings of another. */
 function isWithin(some: readonly string[], all: readonly string[]): boolean {
   if (some === all) return true;
   let found = 0;
@@ -161,7 +163,7 @@ export const logValidity = invariant<ReplicatedLogView>(
 
 const keepAll = inAllLogs((all, place) => all.every((log) => log[place] !== changed));
 
-/** Integrity: what a process has applied at an index it never replaces, not even over a crash. */
+/** Integrity: a process never applies a different command at an index, even after a crash. */
 export const logIntegrity = invariant<ReplicatedLogView>(
   'log integrity',
   ({ observed }) => keepAll(observed.applied),

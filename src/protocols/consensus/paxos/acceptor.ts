@@ -1,6 +1,6 @@
 /**
- * An acceptor of Paxos (Lamport, Paxos Made Simple, 2001): the memory of the protocol. It forces each promise and
- * each vote to disk before it sends it, so a crash loses none.
+ * A Paxos acceptor (Lamport, Paxos Made Simple, 2001). It persists each promise and each vote before it sends it, so
+ * both survive a crash.
  */
 import { assign, emit, setup } from 'xstate';
 import {
@@ -17,16 +17,16 @@ import type { AcceptorRecord, Ballot, Message, Vote } from './messages.ts';
 export interface AcceptorInput {
   /** The learners that are sent every vote. */
   readonly learners: readonly Address[];
-  /** The learner on the node of each proposer, in their order: it learns of votes in that one's ballots. */
+  /** The learner on each proposer's node, by proposer index. It receives the votes of that proposer's ballots. */
   readonly ownLearners: readonly Address[];
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: { readonly maxBal: Ballot; readonly vote: Vote | null };
 }
 
 export interface AcceptorContext {
   readonly learners: readonly Address[];
   readonly ownLearners: readonly Address[];
-  /** The highest ballot promised or voted in; 0 where there is none. */
+  /** The highest ballot promised or voted in; 0 if none. */
   readonly maxBal: Ballot;
   /** maxVBal and maxVal. */
   readonly vote: Vote | null;
@@ -34,7 +34,7 @@ export interface AcceptorContext {
 
 type Event = Received<Message>;
 
-/** The learners that count the votes of a ballot: all declared ones, and the one beside the ballot's proposer. */
+/** The learners that count a ballot's votes: all declared ones, and the one on the node of the ballot's proposer. */
 function learnersOfBallot(
   { learners, ownLearners }: AcceptorContext,
   ballot: Ballot,
@@ -53,11 +53,11 @@ export const acceptor = setup({
   guards: {
     /** The promise rule: a ballot higher than any promised. */
     mayPromise: ({ context, event }) => event.type === '1a' && event.ballot > context.maxBal,
-    /** A copy of a 1a, or one sent again: the same answer again. */
+    /** A duplicated or retransmitted 1a gets the same response. */
     hasPromised: ({ context, event }) => event.type === '1a' && event.ballot === context.maxBal,
     /** The accept rule, P1a: no higher ballot has been promised. */
     mayVote: ({ context, event }) => event.type === '2a' && event.ballot >= context.maxBal,
-    /** A copy of a 2a, or one sent again. */
+    /** A duplicated or retransmitted 2a. */
     hasVotedSo: ({ context, event }) =>
       event.type === '2a' &&
       event.ballot === context.vote?.ballot &&
@@ -130,14 +130,14 @@ export const acceptor = setup({
           { guard: 'mayVote', actions: ['vote', 'forceVote', 'markVoted', 'send2b'] },
           { actions: 'refuse' },
         ],
-        /** What a learner has missed. */
+        /** A learner asks for votes that it has missed. */
         INQUIRE: { guard: 'hasVoted', actions: 'tellVote' },
       },
     },
   },
 });
 
-/** What an acceptor finds on its disk: its highest ballot and its last vote. */
+/** Recovers an acceptor's highest ballot and last vote from its disk. */
 export function recoveredAcceptor(
   records: readonly AcceptorRecord[],
 ): NonNullable<AcceptorInput['recovered']> {

@@ -1,6 +1,6 @@
 /**
- * Ballots: numbered 1, 2, ... and dealt out in turn, so that each belongs to one proposer. Proposer `index`
- * (from 1) of `proposers` has `index`, `index + proposers`, ..., one in each round.
+ * Ballots are numbered from 1 and assigned round-robin, so each belongs to one proposer. Proposer `index` (from 1) owns
+ * `index`, `index + proposers` and so on, one per round.
  */
 import type { Ballot, Value, Vote } from './messages.ts';
 
@@ -14,15 +14,15 @@ export function ownerOf(ballot: Ballot, proposers: number): number {
   return ((ballot - 1) % proposers) + 1;
 }
 
-/** The first round after `used` in which the proposer's ballot is higher than all it has heard of. */
+/** The first round after `used` in which the proposer's ballot exceeds every ballot that it has seen. */
 export function roundAfter(used: number, seen: Ballot, index: number, proposers: number): number {
   const higher = Math.floor((seen - index) / proposers) + 2;
   return Math.max(used + 1, higher, 1);
 }
 
 /**
- * The choice of a value (P2c of Paxos Made Simple): the value of the highest-numbered vote that the promises
- * report; the proposer is free to propose its own only where none reports any.
+ * P2c of Paxos Made Simple: the value of the highest-numbered vote in the promises. The proposer may use its own value
+ * only if no promise reports a vote.
  */
 export function choiceOf(reported: readonly (Vote | null)[], own: Value): Value {
   let highest: Vote | null = null;
@@ -31,7 +31,7 @@ export function choiceOf(reported: readonly (Vote | null)[], own: Value): Value 
   return highest?.value ?? own;
 }
 
-/** How many of `acceptors` are a majority. */
+/** The size of a majority. */
 export function majorityOf(acceptors: number): number {
   return Math.floor(acceptors / 2) + 1;
 }

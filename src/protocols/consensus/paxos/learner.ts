@@ -1,6 +1,6 @@
 /**
- * A learner of Paxos: it counts votes. Its memory is volatile, since what is chosen stays chosen: after a crash
- * it learns the same value again, by asking.
+ * A Paxos learner, which counts votes. Its state is volatile: a chosen value stays chosen, so after a crash it learns
+ * the same value again by querying the others.
  */
 import { assign, emit, setup } from 'xstate';
 import {
@@ -13,9 +13,9 @@ import {
 import type { Ballot, Message, Value } from './messages.ts';
 
 export interface LearnerInput {
-  /** How many votes of one ballot choose its value. */
+  /** The number of votes in one ballot that choose a value. */
   readonly phase2Quorum: number;
-  /** Acceptors and learners to ask; empty if the proposer on the node asks. */
+  /** The acceptors and learners that it queries; empty on a proposer's node. */
   readonly asks: readonly Address[];
   /** The proposer on the same node, which this learner informs, if there is one. */
   readonly proposer: Address | null;
@@ -32,13 +32,13 @@ export interface Count {
 export interface LearnerContext extends LearnerInput {
   /** By ballot, lowest first. */
   readonly counts: readonly Count[];
-  /** What was learnt. */
+  /** The chosen value, once it is learnt. */
   readonly value: Value | null;
 }
 
 type Event = Received<Message>;
 
-/** The counts with one vote more. */
+/** Adds one vote to the counts. */
 function counted(
   counts: readonly Count[],
   { ballot, value, from }: Extract<Event, { readonly type: '2b' }>,
@@ -61,7 +61,7 @@ export const learner = setup({
     emitted: {} as Effect<Message>,
   },
   guards: {
-    /** Distinct acceptors have voted in one ballot, a phase 2 quorum of them. */
+    /** A phase 2 quorum of distinct acceptors has voted in one ballot. */
     hasPhase2Quorum: ({ context }) => chosenIn(context) !== undefined,
     mayAsk: ({ context }) => context.asks.length > 0,
   },

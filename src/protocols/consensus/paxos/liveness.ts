@@ -1,4 +1,4 @@
-/** What stays possible in Paxos: a value can be learnt as long as quorums and ballots last. */
+/** Liveness of Paxos: a value can be learnt as long as a quorum is reachable and a ballot is left. */
 import { nodeOfAddress } from '../../../model/machine/effects.ts';
 import { alwaysPossible, leadsTo } from '../../../model/system/property.ts';
 import type { ProcessView } from '../../../model/system/view.ts';
@@ -13,7 +13,7 @@ import { type ProposerContext, recoveredProposer } from './proposer.ts';
 const hasProposed = (process: ProcessView): boolean =>
   process.up && !process.in('idle') && !process.in('learnt');
 
-/** The highest ballot that an acceptor has promised, also where the promise is not forced yet. */
+/** The highest ballot that any acceptor has promised, including promises that are not yet durable. */
 function highestPromise(view: PaxosView): Ballot {
   const promises = acceptorsOf(view).map((acceptor) => {
     const { durable, tail } = view.records(acceptor);
@@ -22,7 +22,7 @@ function highestPromise(view: PaxosView): Ballot {
   return Math.max(0, ...promises);
 }
 
-/** Whether the proposer has a ballot that no acceptor would refuse, or can still take one. */
+/** Whether the proposer has a ballot that no acceptor would reject, or can still take one. */
 function hasBallotLeft(view: PaxosView, proposer: ProcessView, promised: Ballot): boolean {
   const { ballots, proposers: count } = view.parameters as Readonly<Record<string, number>>;
   const index = Number(/\d+/.exec(nodeOfAddress(proposer.address))?.[0]);
@@ -48,14 +48,14 @@ const someoneHasBallotLeft = (
   return proposers(view).some((one) => canLead(one) && hasBallotLeft(view, one, promised));
 };
 
-/** Whether a proposer has used up its ballots, and nobody has ever learnt a value. */
+/** Whether a proposer has used up its ballots before any value was learnt. */
 const hasExhaustedBallots = (view: PaxosView): boolean =>
   Object.keys(view.observed.decided).length === 0 &&
   proposers(view).some((one) => one.in('exhausted'));
 
 /**
- * A proposer that is up and has proposed learns a value, and so do the learners once a proposer has. A check bounds
- * the ballots: a proposer that has none left may wait, if another one has brought a value through.
+ * A live proposer that has proposed can learn a value, and then so can the learners. A check bounds the ballots, so a
+ * proposer that has none left may wait if another one got a value chosen.
  */
 export const termination = alwaysPossible<PaxosView>(
   'termination',
@@ -83,7 +83,7 @@ function reachesQuorum(view: PaxosView, proposer: ProcessView): boolean {
   return proposer.up && reached.length >= Math.max(phase1, phase2);
 }
 
-/** Paxos waits for no repair as long as a quorum answers. */
+/** Paxos needs no recovery of failed nodes as long as a quorum responds. */
 export const nonBlocking = alwaysPossible<PaxosView>(
   'non-blocking',
   (view) =>
@@ -99,7 +99,7 @@ export const nonBlocking = alwaysPossible<PaxosView>(
   },
 );
 
-/** Learners that are not only there for the proposer on their node: those that ask. */
+/** The standalone learners, as opposed to those that only serve the proposer on their node. */
 export function declaredLearners(view: PaxosView): readonly ProcessView[] {
   const { learners: count } = view.parameters as Readonly<Record<string, number>>;
   return learners(view).filter(({ address }) => {
@@ -108,7 +108,7 @@ export function declaredLearners(view: PaxosView): readonly ProcessView[] {
   });
 }
 
-/** Once a value is proposed, one is chosen: by a proposer left alone, if only because its ballot is the last. */
+/** A proposed value leads to a chosen one. This holds for a single proposer, whose ballot nobody pre-empts. */
 export const progress = leadsTo<PaxosView>(
   'proposed leads to chosen',
   ({ observed }) => observed.proposed.length > 0,

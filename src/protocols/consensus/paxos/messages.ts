@@ -1,39 +1,39 @@
-/** Messages and log records of single-decree Paxos, by the names of Lamport's specifications. */
+/** The messages and log records of single-decree Paxos, named as in Lamport's specifications. */
 
-/** A ballot is a number; see ballots.ts for whose it is. */
+/** A ballot number; ballots.ts assigns them to proposers. */
 export type Ballot = number;
 
 /** Values are opaque; the proposers of this system propose v1, v2, ... */
 export type Value = string;
 
-/** What an acceptor has voted for last: maxVBal and maxVal. */
+/** An acceptor's last vote: maxVBal and maxVal. */
 export interface Vote {
   readonly ballot: Ballot;
   readonly value: Value;
 }
 
 export type Message =
-  /** Proposer to acceptor: promise not to take part in lower ballots. */
+  /** Prepare: asks an acceptor to promise not to vote in lower ballots. */
   | { readonly type: '1a'; readonly ballot: Ballot }
-  /** The promise, with the acceptor's last vote. */
+  /** Promise, with the acceptor's last vote. */
   | { readonly type: '1b'; readonly ballot: Ballot; readonly vote: Vote | null }
-  /** Proposer to acceptor: vote for this value. */
+  /** Accept: asks an acceptor to vote for this value. */
   | { readonly type: '2a'; readonly ballot: Ballot; readonly value: Value }
-  /** Acceptor to learners: I have voted so. */
+  /** Accepted: an acceptor reports its vote to the learners. */
   | { readonly type: '2b'; readonly ballot: Ballot; readonly value: Value }
-  /** Acceptor to proposer: that ballot is too low, I have promised this one. */
+  /** Rejects a ballot that is too low, and names the promised one. */
   | { readonly type: 'NACK'; readonly ballot: Ballot; readonly promised: Ballot }
-  /** Learner to acceptors and other learners: what have you voted for, what do you know? */
+  /** A learner's query for the votes of acceptors and the value of other learners. */
   | { readonly type: 'INQUIRE' }
-  /** Learner to the sender of an inquiry, and to the proposer on its own node: this value is chosen. */
+  /** Announces the chosen value, to the sender of a query and to the proposer on the learner's node. */
   | { readonly type: 'LEARNT'; readonly value: Value };
 
-/** Records of an acceptor, each forced before the 1b or 2b that depends on it leaves. */
+/** An acceptor's records. Each is forced before the 1b or 2b that depends on it is sent. */
 export type AcceptorRecord =
   | { readonly record: 'promise'; readonly ballot: Ballot }
   | ({ readonly record: 'vote' } & Vote);
 
-/** Record of a proposer: a round that no later life of it may use again. */
+/** A proposer's record of a used round, which it must not reuse after a restart. */
 export interface ProposerRecord {
   readonly record: 'round';
   readonly round: number;

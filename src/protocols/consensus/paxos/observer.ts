@@ -1,6 +1,6 @@
 /**
- * What is observed of Paxos beside proposals and decisions: every vote that an acceptor has forced, and every
- * 2a that was issued. So it is known what is chosen before, and whether or not, any learner knows.
+ * The observer of Paxos. Besides proposals and decisions it records every durable vote and every 2a, so properties know
+ * what is chosen even if no learner does.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import type { Observer } from '../../../model/system/system.ts';
@@ -22,7 +22,7 @@ export interface Votes extends Vote {
 export interface ObservedPaxos extends ObservedConsensus {
   /** In the order of ballots, then values. */
   readonly votes: readonly Votes[];
-  /** The values of the 2a of each ballot: one, or an invariant is broken. */
+  /** The values sent in 2a messages of each ballot. More than one violates an invariant. */
   readonly issued: Readonly<Record<Ballot, readonly Value[]>>;
 }
 
@@ -54,7 +54,7 @@ function withIssued(observed: ObservedPaxos, { ballot, value }: Vote): ObservedP
   return { ...observed, issued: { ...observed.issued, [ballot]: values } };
 }
 
-/** The sizes of the quorums, as the parameters of the system say them. */
+/** The quorum sizes given by the system's parameters. */
 export function quorumsOf(
   parameters: Readonly<Record<string, unknown>>,
 ): Quorums & { readonly acceptors: number } {

@@ -1,6 +1,6 @@
 /**
- * What never happens in Paxos, beside the properties of all consensus: the invariants of Lamport's proof (Paxos Made
- * Simple; tlaplus/Examples, PaxosHowToWinATuringAward), judged on disks, messages and forced votes.
+ * The invariants of Lamport's proof (Paxos Made Simple; tlaplus/Examples, PaxosHowToWinATuringAward), evaluated on
+ * disks, messages and durable votes. The general properties of consensus are in ../properties.ts.
  */
 import { canonical } from '../../../model/data/plain-data.ts';
 import type { Address } from '../../../model/machine/effects.ts';
@@ -37,7 +37,7 @@ export const someChosen = (view: PaxosView): boolean => chosen(view).length > 0;
 const someVoted = ({ observed }: PaxosView): boolean => observed.votes.length > 0;
 const someIssued = ({ observed }: PaxosView): boolean => Object.keys(observed.issued).length > 0;
 
-/** Agreement, judged on all forced votes: a violation shows before a learner decides. */
+/** Agreement, evaluated on all durable votes, so that a violation shows before a learner decides. */
 export const oneChosen = invariant<PaxosView>(
   'one value chosen',
   (view) => chosen(view).length <= 1,
@@ -96,7 +96,7 @@ export const promisesKept = invariant<PaxosView>(
   { description: 'The ballots on an acceptor’s disk never fall (P1a).', premise: someVoted },
 );
 
-/** Whether the acceptor, by its disk, has voted for another value in a ballot or still may. */
+/** Whether the acceptor's disk shows that it has voted for another value in the ballot, or still may. */
 function mayVoteAgainst(
   records: readonly AcceptorRecord[],
   ballot: Ballot,
@@ -121,7 +121,7 @@ function isSafeAt(view: PaxosView, ballot: Ballot, value: string): boolean {
   return true;
 }
 
-/** SafeAt, which makes P2c true: no other value was chosen in a lower ballot, and none can be any more. */
+/** SafeAt, which implies P2c: no other value has been or can be chosen in a lower ballot. */
 export const safeAt = invariant<PaxosView>(
   'every 2a is safe',
   (view) =>

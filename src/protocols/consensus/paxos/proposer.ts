@@ -1,6 +1,6 @@
 /**
- * A proposer of Paxos (Lamport, Paxos Made Simple, 2001): ballots in two phases, each higher than any it has
- * heard of, until its learner tells it that a value is chosen.
+ * A Paxos proposer (Lamport, Paxos Made Simple, 2001). It runs both phases with increasing ballots until its learner
+ * reports that a value is chosen.
  */
 import { assign, emit, setup } from 'xstate';
 import {
@@ -15,38 +15,38 @@ import { ballotOf, choiceOf, roundAfter } from './ballots.ts';
 import type { Ballot, Message, ProposerRecord, Value, Vote } from './messages.ts';
 
 export interface ProposerInput {
-  /** From 1, of `proposers`: they share the ballots out among themselves. */
+  /** Its index among the proposers, from 1, which determines its ballots. */
   readonly index: number;
   readonly proposers: number;
-  /** The highest ballot there is: a bound that makes checks finite. */
+  /** The highest allowed ballot: a bound that makes checks finite. */
   readonly ballots: Ballot;
-  /** In the order in which they are asked where not all are. */
+  /** In the order in which a thrifty proposer contacts them. */
   readonly acceptors: readonly Address[];
   readonly phase1Quorum: number;
   readonly phase2Quorum: number;
-  /** Ask no more acceptors than a quorum, until one does not answer in time. */
+  /** Contact only a quorum of acceptors, until a timeout. */
   readonly thrifty: boolean;
-  /** What it proposes where it is free to. */
+  /** Its own value, used if no promise reports a vote. */
   readonly value: Value;
-  /** After a crash: the highest round that an earlier life may have used. */
+  /** After a crash: the highest round that it may have used before. */
   readonly recovered?: { readonly usedRound: number };
 }
 
 export interface ProposerContext extends Omit<ProposerInput, 'recovered'> {
   readonly isRestarted: boolean;
-  /** Whether a client waits for its answer; one that asked an earlier life has lost its connection. */
+  /** Whether a client waits for a response. A crash drops the client's connection. */
   readonly isAsked: boolean;
   /** The last round used, 0 before the first. */
   readonly round: number;
   /** The ballot of this round. */
   readonly ballot: Ballot;
-  /** The highest ballot that a refusal has named. */
+  /** The highest ballot named in a NACK. */
   readonly seen: Ballot;
   /** The acceptors that have promised in this ballot, with the vote that each reported. */
   readonly promises: Readonly<Record<Address, Vote | null>>;
   /** The value of this ballot's 2a, once it is chosen. */
   readonly choice: Value | null;
-  /** The acceptors that are asked in this phase: more than a quorum once one has not answered in time. */
+  /** The acceptors contacted in this phase: more than a quorum after a timeout. */
   readonly asked: readonly Address[];
 }
 
@@ -55,7 +55,7 @@ type Event = Received<Message> | { readonly type: 'PROPOSE' };
 const nextRound = ({ round, seen, index, proposers }: ProposerContext): number =>
   roundAfter(round, seen, index, proposers);
 
-/** Those asked first in a phase: all, or only a quorum of them. */
+/** The acceptors to contact first in a phase: all, or only a quorum. */
 function first(
   { acceptors, thrifty }: ProposerContext,
   quorum: number,
@@ -78,7 +78,7 @@ export const proposer = setup({
     isAsked: ({ context }) => context.isAsked,
     mayTakeBallot: ({ context }) =>
       ballotOf(nextRound(context), context.index, context.proposers) <= context.ballots,
-    /** Answers to lower ballots of its own, and copies of them, are stale. */
+    /** Responses to its earlier ballots are stale. */
     isOfThisBallot: ({ context, event }) => 'ballot' in event && event.ballot === context.ballot,
     hasPhase1Quorum: ({ context }) => Object.keys(context.promises).length >= context.phase1Quorum,
     isRefused: ({ context, event }) => event.type === 'NACK' && event.ballot === context.ballot,
@@ -87,13 +87,13 @@ export const proposer = setup({
   actions: {
     noteAsked: assign({ isAsked: true }),
     markProposed: emit(({ context }) => mark('proposed', { value: context.value })),
-    /** A ballot of its own that is higher than any it has heard of and that it has never used. */
+    /** Takes its next unused ballot above every ballot that it has seen. */
     takeNextBallot: assign(({ context }) => {
       const round = nextRound(context);
       const ballot = ballotOf(round, context.index, context.proposers);
       return { round, ballot, asked: first(context, context.phase1Quorum) };
     }),
-    /** Before the first message of the ballot: no later life may use the round again. */
+    /** Persisted before the first message of the ballot, so that the round is not reused after a restart. */
     forceRound: emit(({ context }) =>
       write({ record: 'round' as const, round: context.round }, 'forced'),
     ),
@@ -107,16 +107,16 @@ export const proposer = setup({
       promises: ({ context, event }) =>
         event.type === '1b' ? { ...context.promises, [event.from]: event.vote } : context.promises,
     }),
-    /** P2c: the value of the highest-numbered vote reported, its own only where none is. */
+    /** P2c: the value of the highest-numbered reported vote, or its own if there is none. */
     chooseValue: assign({
       choice: ({ context }) => choiceOf(Object.values(context.promises), context.value),
     }),
-    /** Acceptors that have promised are asked first. Their reports are no longer needed. */
+    /** Contacts the acceptors that promised first. Their reports are no longer needed. */
     beginPhase2: assign({
       asked: ({ context }) => first(context, context.phase2Quorum, Object.keys(context.promises)),
       promises: {},
     }),
-    /** One value a ballot: what is sent again is the same. */
+    /** One value per ballot: a retransmission carries the same value. */
     send2a: emit(({ context: { asked, ballot, choice } }) =>
       send(asked, { type: '2a', ballot, value: choice as Value }),
     ),
@@ -128,7 +128,7 @@ export const proposer = setup({
       seen: ({ context, event }) =>
         event.type === 'NACK' ? Math.max(context.seen, event.promised) : context.seen,
     }),
-    /** What a ballot has gathered says nothing about the next one. */
+    /** Promises are valid for one ballot only. */
     forgetBallot: assign({ promises: {}, choice: null, asked: [] }),
     returnValue: emit(({ context }) => mark('returned', { value: context.choice as Value })),
     adopt: assign({
@@ -159,7 +159,7 @@ export const proposer = setup({
     ],
   },
   states: {
-    /** After a crash a proposer does not know whether it had begun, so it begins again, which is safe. */
+    /** After a crash a proposer does not know whether it had started, so it starts again, which is safe. */
     starting: {
       always: [
         {
@@ -170,9 +170,7 @@ export const proposer = setup({
         { target: 'idle' },
       ],
     },
-    /**
-     * The first ballot of a first life needs no record: after a crash every proposer takes its first ballot for used.
-     */
+    /** The first ballot needs no record, because after a crash a proposer treats it as used. */
     idle: {
       on: {
         PROPOSE: { target: 'preparing', actions: ['noteAsked', 'markProposed', 'takeNextBallot'] },
@@ -216,7 +214,7 @@ export const proposer = setup({
         },
       },
     },
-    /** Another proposer is at work: leave it the time to finish. */
+    /** Another proposer is active, so this one backs off to avoid a livelock. */
     backingOff: {
       on: { NACK: { guard: 'isHigher', actions: 'noteSeen' } },
       after: { backOff: 'choosingBallot' },
@@ -229,7 +227,7 @@ export const proposer = setup({
   },
 });
 
-/** What a proposer finds on its disk: without a record it may have used the first round. */
+/** Recovers a proposer's last round. Without a record, it may have used the first. */
 export function recoveredProposer(
   records: readonly ProposerRecord[],
 ): NonNullable<ProposerInput['recovered']> {

@@ -1,8 +1,8 @@
-/** Quorums of two sizes (Howard, Malkhi and Spiegelman 2016): only those of different phases must meet. */
+/** Flexible Paxos (Howard, Malkhi and Spiegelman 2016): only quorums of different phases must intersect. */
 import { UserMistake } from '../../../model/data/errors.ts';
 import { majorityOf } from './ballots.ts';
 
-/** As parameters say them; 0 is a majority. */
+/** The configured quorum sizes; 0 means a majority. */
 export interface GivenQuorums {
   readonly phase1Quorum: number;
   readonly phase2Quorum: number;
@@ -21,7 +21,7 @@ export function quorumSizes(
   return { phase1: phase1Quorum || majority, phase2: phase2Quorum || majority };
 }
 
-/** Throws a {@link UserMistake} for quorums that are too large, or that can miss each other. */
+/** Throws a {@link UserMistake} for quorums that are too large or need not intersect. */
 export function validateQuorums(
   acceptors: number,
   { phase1, phase2 }: Quorums,

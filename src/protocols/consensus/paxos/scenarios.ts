@@ -1,24 +1,24 @@
-/** The scenarios of Paxos: what it survives, under what it waits, and what breaks it. */
+/** The scenarios of Paxos: what it survives, what blocks it, and what breaks it. */
 import { constant } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
-/** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
+/** Fixed delays keep traces readable: 10 ms per message, 5 ms per forced write. */
 const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
 const alone = { proposers: 1 } as const;
 
 const crash = (node: string, moment: 'before' | 'after', nth: number, message: string) =>
   ({ fault: 'crash', node, point: { moment, nth, message } }) as const;
 
-/** A proposer is asked for its value so long after the start. */
+/** A client asks the proposer to propose after this delay. */
 const propose = (proposer: string, afterMs: number) =>
   ({ process: `${proposer}/proposer`, operation: { type: 'PROPOSE' }, afterMs }) as const;
 
-/** p1 first, p2 when p1 has had the time to finish. */
+/** p1 proposes first, and p2 after p1 has had time to finish. */
 const inTurn = [propose('p1', 0), propose('p2', 200)] as const;
 
 /**
- * Values are long, so that a 2a is under way for 40 ms and a 1a for 10; p2 begins 40 ms after p1. From then on
- * each proposer's 1a overtakes the other's 2a, as often as there are ballots.
+ * Duelling proposers. Values are large, so a 2a takes 40 ms and a 1a takes 10; p2 starts 40 ms after p1. From then on
+ * each proposer's 1a overtakes the other's 2a, until the ballots run out.
  */
 const duelling = {
   ...fixedDelays,

@@ -76,7 +76,7 @@ interface Sizes {
   readonly mayMiss: boolean;
 }
 
-/** Throws a UserMistake for sizes that do not fit together. */
+/** Throws a UserMistake for inconsistent sizes. */
 function validateSizes(sizes: Sizes): void {
   const { acceptors, placement, mayMiss } = sizes;
   validateQuorums(acceptors, quorumsOf({ ...sizes }), mayMiss);
@@ -87,7 +87,7 @@ function validateSizes(sizes: Sizes): void {
       );
 }
 
-/** The addresses of all roles, by the places of their processes. */
+/** The addresses of the processes, by role. */
 interface Places {
   readonly proposers: readonly Address[];
   readonly acceptors: readonly Address[];
@@ -111,13 +111,13 @@ function placesOf(sizes: Sizes): Places {
   };
 }
 
-/** A refused proposer waits up to 50 ms, the next time up to 100, and so on up to 1600. */
+/** Exponential back-off with jitter: up to 50 ms after the first rejection, then up to 100, and so on up to 1600. */
 const randomBackOff = ({ context: { round } }: { readonly context: { readonly round: number } }) =>
   uniform(0, 25 * 2 ** Math.min(round, 6));
 
 const backOffs = { random: randomBackOff, fixed: constant(5), none: constant(0) } as const;
 
-/** Single-decree Paxos with durable promises, refusals, back-off and quorums of two sizes. */
+/** Single-decree Paxos with durable promises, NACKs, back-off and flexible quorums. */
 export const paxos = defineSystem({
   name: 'paxos',
   description:
@@ -129,7 +129,7 @@ export const paxos = defineSystem({
     const { phase1: phase1Quorum, phase2: phase2Quorum } = quorumsOf({ ...given });
 
     const proposerOf = (index: number): Process => {
-      // A proposer that shares its node with an acceptor asks that acceptor first.
+      // A proposer that shares its node with an acceptor contacts that acceptor first.
       const near = given.placement === 'together' ? index - 1 : 0;
       const input: ProposerInput = {
         index,
@@ -223,7 +223,7 @@ export const paxos = defineSystem({
   ],
   settled,
   blocked,
-  /** The proposers that are at work. */
+  /** The active proposers. */
   primaries: (view) =>
     proposers(view)
       .filter((one) => one.in('preparing') || one.in('accepting'))
@@ -232,8 +232,8 @@ export const paxos = defineSystem({
 });
 
 /**
- * The same over a set of messages, which never leave it (as in Lamport's specifications): any may be delivered
- * at any time, again, or never. So a check of it covers loss, copies and reordering with the fewest states.
+ * The variant for model checking. As in Lamport's specifications, the network is a set of messages that only grows,
+ * which covers loss, duplication and reordering with the fewest states.
  */
 export const paxosOverSet = variant(paxos, 'set', {
   description: 'Paxos over a set of messages that never leave it, for exhaustive checks.',

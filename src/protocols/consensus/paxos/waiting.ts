@@ -1,4 +1,4 @@
-/** When the runs of Paxos may end waiting: where no quorum can be reached, or no ballot is left. */
+/** When a run of Paxos is legitimately blocked: no quorum is reachable, or no ballot is left. */
 import { type Address, nodeOfAddress } from '../../../model/machine/effects.ts';
 import type { LiveProcess, ProcessView } from '../../../model/system/view.ts';
 import { reaches } from '../properties.ts';
@@ -23,7 +23,7 @@ export function settled(view: PaxosView): boolean {
   return !proposers(view).some(isWaiting) && waitingLearners(view).length === 0;
 }
 
-/** The reason why proposers and learners cannot go on; undefined if one of them can. */
+/** Why the proposers and learners are blocked; undefined if one of them can make progress. */
 export function blocked(view: PaxosView): string | undefined {
   const reasons: string[] = [];
   for (const one of proposers(view)) {

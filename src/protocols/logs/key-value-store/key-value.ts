@@ -1,4 +1,4 @@
-/** A key-value store as a state machine, and what its clients ask: texts under keys, `put`, `append` and `get`. */
+/** A key-value store of strings as a state machine, and its operations `put`, `append` and `get`. */
 import type { StateMachine } from './state-machine.ts';
 
 export interface StoreWrite {
@@ -12,7 +12,7 @@ export interface StoreQuery {
   readonly key: string;
 }
 
-/** What the environment asks of a client. Flat, so that a workload can draw the key and the value. */
+/** An operation of a client. It is flat so that a workload can generate the key and the value. */
 export type StoreOperation =
   | { readonly type: 'PUT' | 'APPEND'; readonly key: string; readonly value: string }
   | { readonly type: 'GET'; readonly key: string };
@@ -37,7 +37,7 @@ function valueOfKey(texts: StoreState, key: string): string {
   return Object.hasOwn(texts, key) ? (texts[key] as string) : '';
 }
 
-/** What an operation asks of the store. */
+/** The state machine's command for an operation. */
 export function storeCommand(operation: StoreOperation): StoreWrite | StoreQuery {
   const { key } = operation;
   switch (operation.type) {
@@ -50,7 +50,7 @@ export function storeCommand(operation: StoreOperation): StoreWrite | StoreQuery
   }
 }
 
-/** What a client asks, one after the other: each key in turn is written, added to, and read. */
+/** A client's default operations: it puts, appends to and gets each key in turn. */
 export function storeOperations(
   client: string,
   count: number,

@@ -1,4 +1,4 @@
-/** The promises of a replicated store to its clients, for every replication protocol. */
+/** The guarantees of a replicated store to its clients, independent of the replication protocol. */
 
 import { linearizable } from '../../../histories/linearizable.ts';
 import { kv } from '../../../histories/models/key-value.ts';
@@ -18,17 +18,17 @@ import type { View } from '../../../model/system/view.ts';
 import { type StoreOperation, storeCommand } from './key-value.ts';
 import { commandWithin } from './sessions.ts';
 
-/** The operations and answers are read as they are marked: `{ type, key, value }`, and `{ result }` or unknown. */
+/** Reads invocations and results from the marks: `{ type, key, value }`, and `{ result }` or unknown. */
 export const storeLinearizable = linearizable('linearizable', {
   model: kv,
-  // Servers may be asked for something too, such as to hand over leadership.
+  // Servers can have operations too, such as a leadership transfer, but they are not clients.
   clients: (process) => process.startsWith('c'),
   description: 'All answers are those of one store (Herlihy and Wing 1990).',
 });
 
-/** What the servers have on their disks, and on how many of them an acknowledged write has to be. */
+/** The durable logs of the servers, and how many of them must hold an acknowledged write. */
 export interface Disks {
-  /** Of the entries, those that append a command have it as `command`. */
+  /** An entry that holds a command has it in the field `command`. */
   readonly logs: readonly (readonly object[])[];
   readonly needed: number;
 }
@@ -53,7 +53,7 @@ export function acknowledgedWritesKept<V extends Pick<View, 'history'>>(
   );
 }
 
-/** Writes stay where logs only grow, so that a long history is not compared with long logs at each step of a run. */
+/** Incremental while logs only grow, so that a long history is not compared with long logs at every step. */
 const areWritesDurable = heldEverywhere<Disks & { readonly writes: Lists<string> }>(
   ({ writes }) => longest(writes),
   (before, after) => {
@@ -77,13 +77,13 @@ function holds(log: readonly object[], write: string): boolean {
   return (first.get(write) ?? length) < length;
 }
 
-/** The command that is executed, as its canonical text. */
+/** The executed command, as a canonical string. */
 function writtenBy(logged: PlainData): string | undefined {
   const command = commandWithin(logged);
   return command === undefined ? undefined : textOnce(command);
 }
 
-/** The first place of each command that is executed. Logs that go on from one another share one map. */
+/** The first position of each executed command. A log shares this map with the logs that extend it. */
 const placesIn = onceForGrowing(
   () => ({ first: new Map<string, number>(), length: 0 }),
   ({ first, length }, entry: { readonly command?: PlainData }) => {
@@ -93,7 +93,7 @@ const placesIn = onceForGrowing(
   },
 );
 
-/** The writes that were answered, as canonical texts. */
+/** The acknowledged writes, as canonical strings. */
 export const acknowledgedWrites = (history: ClientHistory): readonly string[] =>
   Object.values(writesByClient(history)).flat();
 
@@ -115,7 +115,7 @@ const writesAmong = onceForGrowing(
   },
 );
 
-/** The commands of a log that a state machine executes, as canonical texts. */
+/** The commands of a log that the state machine executes, as canonical strings. */
 export const writesIn = onceFor(
   (log: readonly PlainData[]): ReadonlySet<string> =>
     new Set(log.flatMap((logged) => writtenBy(logged) ?? [])),

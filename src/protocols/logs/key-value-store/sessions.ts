@@ -1,7 +1,6 @@
 /**
- * Client sessions (Ongaro's dissertation 6.3): a state machine that remembers what it has answered, so that a
- * command that a client sends again is not executed again. The table is a part of the replicated state, and the log
- * alone decides which session expires.
+ * Client sessions (Ongaro's dissertation 6.3): the state machine caches each client's last result, so a retried command
+ * is executed only once. The session table is part of the replicated state, and expiry depends only on the log.
  */
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import type { StateMachine } from './state-machine.ts';
@@ -11,8 +10,8 @@ export type SessionCommand =
   | {
       readonly type: 'register';
       /**
-       * Who registers, and in which of its requests, where commands alone tell requests apart. Sent again it is
-       * the same registration: a client that hears no answer would otherwise fill log and table.
+       * The client and its request number, for protocols that identify requests by their command. A retry is then
+       * recognised, and does not fill the log and the session table.
        */
       readonly client?: string;
       readonly serial?: number;
@@ -24,23 +23,23 @@ export type SessionCommand =
       readonly command: PlainData;
     };
 
-/** A session, by the index of its registration, with its last answer. */
+/** A session, identified by the log index of its registration, with its last result. */
 type Session = {
   readonly id: number;
   readonly serial: number;
   readonly result: PlainData;
-  /** The registration, where it says who made it. */
+  /** The client and request that registered it, if the command names them. */
   readonly by?: string;
 };
 type Sessions = { readonly sessions: readonly Session[]; readonly state: PlainData };
 
-/** A state machine that also knows what it has answered. */
+/** A state machine that caches its results. */
 export interface SessionStateMachine extends StateMachine {
-  /** What a command was answered when it was executed; undefined: it has to be appended. */
+  /** The cached result of an executed command; undefined if it must be appended. */
   readonly answered: (state: PlainData, command: PlainData) => PlainData | undefined;
 }
 
-/** The state machine behind sessions, of which the `most` that were used last are kept. */
+/** Wraps a state machine with sessions, and keeps the `most` most recently used ones. */
 export function withSessions(machine: StateMachine, most = 1000): SessionStateMachine {
   return {
     initial: { sessions: [], state: machine.initial },
@@ -56,7 +55,7 @@ export function withSessions(machine: StateMachine, most = 1000): SessionStateMa
       }
       const { session: id, serial } = command;
       const own = sessions.find((session) => session.id === id);
-      // What it had executed is not known any more: an error, never a second execution.
+      // The session has expired. The result is an error, never a second execution.
       if (own === undefined) return { state: both, result: { unknownSession: true } };
       if (serial <= own.serial) return { state: both, result: own.result };
       const { state: next, result } = machine.apply(state, command.command, at);
@@ -64,7 +63,7 @@ export function withSessions(machine: StateMachine, most = 1000): SessionStateMa
       return { state: kept([...others, { ...own, serial, result }], next), result };
     },
     read: (both, query) => machine.read((both as Sessions).state, query),
-    /** A session that is not known may be one that this state has not seen yet, and says nothing. */
+    /** An unknown session may be one that this replica has not applied yet, so there is no cached result. */
     answered(both, asked) {
       const command = asked as SessionCommand;
       const { sessions } = both as Sessions;
@@ -92,7 +91,7 @@ function registeredBy(sessions: readonly Session[], command: Registration): Sess
   return by === undefined ? undefined : sessions.find((session) => session.by === by);
 }
 
-/** What a client without a session appends where commands alone tell requests apart. */
+/** The command of a client without a session, for protocols that identify requests by their command. */
 export type SessionlessCommand = {
   readonly type: 'unkept';
   readonly client: string;
@@ -100,7 +99,7 @@ export type SessionlessCommand = {
   readonly command: PlainData;
 };
 
-/** The state machine without sessions: it remembers no answer, and executes again what is appended again. */
+/** The state machine without sessions: a command that is appended twice is executed twice. */
 export function withoutSessions(machine: StateMachine): SessionStateMachine {
   return {
     ...machine,
@@ -110,7 +109,7 @@ export function withoutSessions(machine: StateMachine): SessionStateMachine {
   };
 }
 
-/** What is asked of the state machine in a command of the log: undefined of a no-op and of a registration. */
+/** The state machine's command inside a log entry; undefined for a no-op or a registration. */
 export function commandWithin(logged: PlainData): PlainData | undefined {
   const one = logged as SessionCommand | SessionlessCommand | { readonly type?: undefined } | null;
   if (one === null || one.type === 'register') return undefined;

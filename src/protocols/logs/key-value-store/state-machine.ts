@@ -1,4 +1,4 @@
-/** What a replicated log can carry: a deterministic state machine, to which the commands are opaque no more. */
+/** The interface of the deterministic state machine that a replicated log drives. */
 import type { PlainData } from '../../../model/data/plain-data.ts';
 
 /** The index of a command in the log, and the client that sent it, if the protocol knows it. */
@@ -11,17 +11,17 @@ export interface Place {
 /** A deterministic state machine over plain data. */
 export interface StateMachine {
   readonly initial: PlainData;
-  /** The state after a command, and the answer to its client. Index and client identify the command. */
+  /** The state after a command, and the result for its client. The index and the client identify the command. */
   readonly apply: (
     state: PlainData,
     command: PlainData,
     at: Place,
   ) => { readonly state: PlainData; readonly result: PlainData };
-  /** What a query sees in a state. */
+  /** Evaluates a read-only query. */
   readonly read: (state: PlainData, query: PlainData) => PlainData;
 }
 
-/** Keeps nothing and answers with the index: the log alone. */
+/** A state machine without state, whose result is the log index. */
 export const logOnly: StateMachine = {
   initial: null,
   apply: (state, _, { index }) => ({ state, result: index }),

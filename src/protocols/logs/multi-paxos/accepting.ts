@@ -1,4 +1,6 @@
-/** The rules of an acceptor of all slots (Paxos Made Simple 2.2, 3): promises and votes, forced before they are told. */
+/**
+ * The acceptor's rules for all slots (Paxos Made Simple 2.2, 3). Promises and votes are persisted before they are sent.
+ */
 import { mark, send, write } from '../../../model/machine/effects.ts';
 import { base, isSame, type RuleArgs } from './server-state.ts';
 import { voteIn, withVotes } from './slots.ts';

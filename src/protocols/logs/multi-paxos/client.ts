@@ -1,4 +1,4 @@
-/** A client of Multi-Paxos: one command after the other, asked again until it is answered. */
+/** A Multi-Paxos client. It submits one command at a time, and retries until it gets a response. */
 import { assign, emit, setup } from 'xstate';
 import { canonical } from '../../../model/data/plain-data.ts';
 import {
@@ -16,7 +16,7 @@ export interface ClientInput {
 
 export interface ClientContext extends ClientInput {
   readonly command: Command;
-  /** The server that is asked. */
+  /** The server that it sends requests to. */
   readonly target: Address;
 }
 

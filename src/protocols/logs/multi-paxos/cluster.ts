@@ -1,4 +1,4 @@
-/** What every system of Multi-Paxos servers shares: parameters, servers, properties. */
+/** The parameters, servers and properties that all Multi-Paxos systems share. */
 import { constant, uniform } from '../../../model/data/distribution.ts';
 import { integer, type ParameterValues } from '../../../model/data/parameters.ts';
 import type { PlainData } from '../../../model/data/plain-data.ts';
@@ -47,7 +47,7 @@ export const serverCount = integer(3, {
 export const serverNames = (servers: number): readonly Address[] =>
   Array.from({ length: servers }, (_, index) => `s${index + 1}`);
 
-/** The servers of a cluster; with a state machine on each, if the machine is one that executes. */
+/** The servers of a cluster, optionally with a state machine. */
 export function multiPaxosServers(
   {
     servers,

@@ -1,4 +1,4 @@
-/** The rules of a candidate and of a leader: a ballot, phase 1 once for all open slots, phase 2 for each. */
+/** The rules of a candidate and a leader: take a ballot, run phase 1 once for all open slots, then phase 2 per slot. */
 import { send, write } from '../../../model/machine/effects.ts';
 import {
   base,
@@ -17,11 +17,12 @@ export const leadingGuards = {
     'ballot' in event && event.ballot === context.maxBal,
   isRefused: ({ context, event }: RuleArgs) =>
     event.type === 'NACK' && event.promised > context.maxBal,
-  mayTakeBallot: ({ context }: RuleArgs) => ownBallotAbove(context) <= context.ballots,
+  mayTakeBallot: ({ context }: Pick<RuleArgs, 'context'>) =>
+    ownBallotAbove(context) <= context.ballots,
   hasPhase1Quorum: ({ context }: RuleArgs) => Object.keys(context.reports).length >= context.phase1,
   nothingReported: ({ context }: RuleArgs) =>
     adopted(context.reports, nextSlot(context)).length === 0,
-  /** The next slot is chosen: distinct servers have voted in it in this ballot, a quorum of them. */
+  /** The next slot is chosen: a quorum of distinct servers has voted in it in this ballot. */
   hasPhase2Quorum: ({ context }: RuleArgs) =>
     (context.counts[nextSlot(context)]?.length ?? 0) >= context.phase2,
   hasOpen: ({ context }: RuleArgs) => open(context).length > 0,
@@ -48,7 +49,7 @@ export const leadingActions = {
     const counts = Object.fromEntries(entries.map(({ slot }) => [slot, [context.self]]));
     return { votes: withVotes(context.votes, context.maxBal, entries), counts };
   }),
-  /** Only then new commands: in the slot after the last one. */
+  /** A new command goes into the slot after the last one. */
   append: base.assign(({ context, event }) => {
     const slot = lastSlot(context) + 1;
     const entry = { slot, command: requested(event) };
@@ -104,7 +105,7 @@ export const leadingActions = {
   ),
   forgetLeadership: base.assign({ reports: {}, counts: {}, clients: {} }),
   forgetReports: base.assign({ reports: {} }),
-  /** What is applied needs no count and no client any more. */
+  /** Drops the vote count and the client of a slot that has been applied. */
   forgetApplied: base.assign(({ context: { counts, clients, log } }) => ({
     counts: above(counts, log.length),
     clients: above(clients, log.length),

@@ -1,4 +1,4 @@
-/** The rules of a learner: what is chosen, by what the leader announces or others tell, is applied slot by slot. */
+/** The learner's rules: it applies chosen commands in slot order, as the leader announces them or peers send them. */
 import { mark, send } from '../../../model/machine/effects.ts';
 import type { Command } from './messages.ts';
 import { base, nextSlot, type RuleArgs } from './server-state.ts';
@@ -52,6 +52,6 @@ export const learningActions = {
   markApplied: base.emit(({ context: { log } }) =>
     mark('applied', { index: log.length, command: log.at(-1) }),
   ),
-  /** Nothing, where the log is all there is; a state machine on top executes here what was just applied. */
+  /** A no-op by default. A server with a state machine executes the applied command here. */
   execute: base.assign({}),
 };

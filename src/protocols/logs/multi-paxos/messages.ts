@@ -21,15 +21,15 @@ export interface SlotVote extends Entry {
 export type Message =
   /** Client to server: append this command. */
   | { readonly type: 'REQUEST'; readonly command: Command }
-  /** Leader to client: it is chosen, and applied here; with what a state machine on top makes of it. */
+  /** Leader to client: the command is chosen and applied, with the state machine's result. */
   | { readonly type: 'REPLY'; readonly command: Command; readonly result?: PlainData }
-  /** Server to client: ask that one. */
+  /** Server to client: a redirect to the leader. */
   | { readonly type: 'REDIRECT'; readonly leader: Address }
-  /** Candidate to all: promise for all slots from the first one on that I do not know to be chosen. */
+  /** Prepare, for all slots from the first that the candidate does not know to be chosen. */
   | { readonly type: '1a'; readonly ballot: Ballot; readonly first: number }
   /** The promise, with the last vote in each of these slots. */
   | { readonly type: '1b'; readonly ballot: Ballot; readonly votes: readonly SlotVote[] }
-  /** Leader to all: vote for these; slots up to `chosen` are chosen. */
+  /** Accept, for these entries. It also announces that the slots up to `chosen` are chosen. */
   | {
       readonly type: '2a';
       readonly ballot: Ballot;
@@ -38,13 +38,13 @@ export type Message =
     }
   | { readonly type: '2b'; readonly ballot: Ballot; readonly slots: readonly number[] }
   | { readonly type: 'NACK'; readonly ballot: Ballot; readonly promised: Ballot }
-  /** Leader to all, in its spare time. */
+  /** The leader's periodic heartbeat. */
   | { readonly type: 'HEARTBEAT'; readonly ballot: Ballot; readonly chosen: number }
-  /** A server that has missed slots, to the leader. */
+  /** A request for chosen slots that a server has missed. */
   | { readonly type: 'CATCH_UP'; readonly first: number }
   | { readonly type: 'CHOSEN'; readonly first: number; readonly commands: readonly Command[] };
 
-/** Records of a server, each forced before the 1b or 2b that depends on it leaves. */
+/** A server's records. Each is forced before the 1b or 2b that depends on it is sent. */
 export type ServerRecord =
   | { readonly record: 'promise'; readonly ballot: Ballot }
   | { readonly record: 'votes'; readonly ballot: Ballot; readonly entries: readonly Entry[] };

@@ -1,4 +1,4 @@
-/** What is observed of Multi-Paxos beside the log: every vote that a server has forced, slot by slot. */
+/** The observer of Multi-Paxos. Besides the applied log, it records every durable vote of each slot. */
 
 import { sharedLength } from '../../../model/data/once.ts';
 import { textOnce } from '../../../model/data/plain-data.ts';
@@ -12,7 +12,7 @@ import { type ObservedLog, observeLog, replicatedLogObserver } from '../properti
 import type { SlotVote } from './messages.ts';
 import { firstChanged, placeOf } from './slots.ts';
 
-/** The servers that have ever voted for this command, as canonical text, in this slot and ballot. */
+/** The servers that have ever voted for this command (a canonical string) in this slot and ballot. */
 export interface CountedVotes {
   readonly slot: number;
   readonly ballot: number;
@@ -39,13 +39,13 @@ export const observer: Observer<ObservedMultiPaxos> = {
   }),
 };
 
-/** For the first vote of a server: the votes that its last mark repeated, and what was counted then. */
+/** A cache, keyed by a server's first vote: the votes in its last mark, and the counts at that time. */
 const lastMarks = new WeakMap<
   SlotVote,
   { readonly votes: readonly SlotVote[]; readonly counted: readonly CountedVotes[] }
 >();
 
-/** The observation after a mark, which repeats all earlier votes of its server: those that are counted are passed over. */
+/** Applies a mark, which repeats all earlier votes of its server. Votes that are already counted are skipped. */
 function withVotes(
   observed: ObservedMultiPaxos,
   votes: readonly SlotVote[],
@@ -87,7 +87,7 @@ function order(a: Vote, b: Vote): number {
   return a.command === b.command ? 0 : a.command < b.command ? -1 : 1;
 }
 
-/** The sizes of the quorums, as the parameters of the system say them. */
+/** The quorum sizes given by the system's parameters. */
 export function quorumsOf(
   parameters: Readonly<Record<string, unknown>>,
 ): Quorums & { readonly servers: number } {

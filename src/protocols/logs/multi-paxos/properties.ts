@@ -1,4 +1,4 @@
-/** What Multi-Paxos promises beside the properties of all replicated logs. */
+/** The properties of Multi-Paxos, in addition to those of all replicated logs. */
 import {
   heldEverywhere,
   longest,
@@ -31,7 +31,7 @@ const voteFactsOf = ({ observed: { votes, applied }, parameters }: MultiPaxosVie
 const sameVotes = (before: VoteFacts, after: VoteFacts): number =>
   before.phase2 === after.phase2 ? sharedLength(before.votes, after.votes) : 0;
 
-/** Whether a phase 2 quorum has voted so in one ballot. */
+/** Whether a phase 2 quorum has cast this vote in one ballot. */
 const isChosen = ({ phase2 }: VoteFacts, { servers }: CountedVotes): boolean =>
   servers.length >= phase2;
 
@@ -49,7 +49,7 @@ const chooseOne = heldEverywhere<VoteFacts>(
   },
 );
 
-/** Agreement on every slot, judged on all forced votes: a violation shows before a server applies. */
+/** Agreement on every slot, evaluated on all durable votes, so that a violation shows before a server applies. */
 export const oneChosen = invariant<MultiPaxosView>(
   'one command chosen per slot',
   (view) => chooseOne(voteFactsOf(view)),
@@ -117,8 +117,8 @@ export const promisesKept = invariant<MultiPaxosView>(
 );
 
 /**
- * After any failures, once they are repaired, every client can be answered and every server can catch up. This is
- * asked only while a ballot is left: a check bounds the ballots, and without one no server can become leader.
+ * Once all faults are repaired, every client can get a response and every server can catch up. Checked only while a
+ * ballot is left, because no server can become leader after a check's bound is reached.
  */
 export const termination = alwaysPossible<MultiPaxosView>('termination', settled, {
   description:

@@ -1,21 +1,21 @@
-/** The scenarios of Multi-Paxos: what it survives, under what it waits, and what breaks it. */
+/** The scenarios of Multi-Paxos: what it survives, what blocks it, and what breaks it. */
 import { constant } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
-/** Delays that make a story easy to read; clients begin when a leader is there. */
+/** Fixed delays keep traces readable. Clients start after the first election. */
 const fixedDelays = {
   latency: constant(10),
   forceLatency: constant(5),
   think: constant(400),
   horizonMs: 4000,
 } as const;
-/** s1 suspects first, so that it leads. */
+/** s1 times out first, so it becomes the leader. */
 const s1Leads = { firstLeader: true } as const;
 
 const crash = (node: string, moment: 'before' | 'after', nth: number, message: string) =>
   ({ fault: 'crash', node, point: { moment, nth, message } }) as const;
 
-/** A client submits one of its commands so long after it could. */
+/** A client submits one of its commands after this think time. */
 const submit = (client: string, command: string, afterMs: number) => {
   const operation = { type: 'SUBMIT', command };
   return { process: client, operation, afterMs } as const;
@@ -28,7 +28,7 @@ export const scenarios = {
     parameters: { clients: 2 },
     ...fixedDelays,
     think: constant(0),
-    // Faults are added to it: where half of all messages are lost for good, answers take seconds.
+    // Leaves room for added faults: with a permanent 50 % loss, responses take seconds.
     horizonMs: 10_000,
   },
   'fault-free': {

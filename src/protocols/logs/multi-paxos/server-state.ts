@@ -1,4 +1,4 @@
-/** What a server of Multi-Paxos knows, the events that it takes, and the setup that its rules share. */
+/** The state of a Multi-Paxos server, its events, and the XState setup that all rules share. */
 import { setup } from 'xstate';
 import { canonical, type PlainData } from '../../../model/data/plain-data.ts';
 import type { Address, Effect, Received } from '../../../model/machine/effects.ts';
@@ -13,22 +13,22 @@ export interface ServerInput {
   /** Promises and votes needed. */
   readonly phase1: number;
   readonly phase2: number;
-  /** The highest ballot there is: a bound that makes checks finite. */
+  /** The highest allowed ballot: a bound that makes checks finite. */
   readonly ballots: Ballot;
-  /** The state machine on top before the first command; absent where there is none. */
+  /** The initial state of the state machine, if there is one. */
   readonly initial?: PlainData;
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: { readonly maxBal: Ballot; readonly votes: Votes };
 }
 
 export interface ServerContext extends Omit<ServerInput, 'recovered' | 'initial'> {
   readonly maxBal: Ballot;
   readonly votes: Votes;
-  /** What is applied: the commands of the first slots, in order. Chosen stays chosen, so it is not forced. */
+  /** The applied commands in slot order. They are not persisted, because they can be learnt again. */
   readonly log: readonly Command[];
-  /** What the log has made of the state machine on top; null where there is none. */
+  /** The state of the state machine; null without one. */
   readonly state: PlainData;
-  /** What the leader of a ballot has said is chosen. */
+  /** The last slot that the leader of a ballot has announced as chosen. */
   readonly announced: { readonly ballot: Ballot; readonly chosen: number };
   /** Chosen commands of slots that this server had missed. */
   readonly told: { readonly first: number; readonly commands: readonly Command[] };
@@ -52,7 +52,7 @@ export const base = setup({
   delays: { suspicion: 200, heartbeat: 50, resend: 100 },
 });
 
-/** What a guard sees. */
+/** The arguments of a guard. */
 export interface RuleArgs {
   readonly context: ServerContext;
   readonly event: ServerEvent;
@@ -62,14 +62,14 @@ export const others = ({ self, servers }: ServerContext): readonly Address[] =>
   servers.filter((one) => one !== self);
 export const leaderOf = ({ servers }: ServerContext, ballot: Ballot): Address =>
   servers[ownerOf(ballot, servers.length) - 1] as Address;
-/** The highest ballot that it knows of: heartbeats tell of one that it has not been asked to promise. */
+/** The highest ballot that it knows of. A heartbeat can carry one that it has not promised. */
 export const knownBallot = ({ maxBal, announced }: ServerContext): Ballot =>
   Math.max(maxBal, announced.ballot);
 export const nextSlot = ({ log }: ServerContext): number => log.length + 1;
 export const lastSlot = ({ log, votes }: ServerContext): number =>
   Math.max(log.length, votes.at(-1)?.slot ?? 0);
 
-/** The server's next ballot above all that it has promised. It promises it first, so a later life cannot reuse it. */
+/** The server's next ballot above all that it has promised. It promises it first, so a restart cannot reuse it. */
 export function ownBallotAbove({ self, servers, maxBal }: ServerContext): Ballot {
   const index = servers.indexOf(self) + 1;
   return ballotOf(roundAfter(0, maxBal, index, servers.length), index, servers.length);
@@ -82,7 +82,7 @@ export const open = ({ votes, maxBal, log }: ServerContext): readonly Entry[] =>
     .filter(({ ballot }) => ballot === maxBal)
     .map(({ slot, command }) => ({ slot, command }));
 
-/** What a client asks for; of any other message null. */
+/** The command of a client request; null for any other event. */
 export const requested = (event: ServerEvent): Command =>
   event.type === 'REQUEST' ? event.command : null;
 export const isSame = (a: Command, b: Command): boolean => canonical(a) === canonical(b);

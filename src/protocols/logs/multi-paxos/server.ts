@@ -1,7 +1,7 @@
 /**
- * A server of Multi-Paxos (Lamport 1998; Paxos Made Simple 2001, section 3): acceptor and learner of every slot,
- * and leader while its ballot is the highest. Here is which rule applies when; the rules themselves are in
- * accepting.ts, learning.ts, leading.ts and serving.ts, each a guard or an action by its name.
+ * The statechart of a Multi-Paxos server (Lamport 1998; Paxos Made Simple 2001, section 3). It is the acceptor and
+ * learner of every slot, and the leader while its ballot is the highest. Its guards and actions are in accepting.ts,
+ * learning.ts, leading.ts and serving.ts.
  */
 import { and, not } from 'xstate';
 import { acceptingActions, acceptingGuards } from './accepting.ts';
@@ -31,7 +31,7 @@ export const server = base
     }),
     initial: 'starting',
     states: {
-      /** The crash may have come between the votes on disk and the word of them. */
+      /** The crash may have happened after the votes were persisted and before they were marked. */
       starting: {
         always: [
           { guard: 'hasVotes', target: 'serving', actions: 'markVoted' },
@@ -56,7 +56,7 @@ export const server = base
             { actions: 'refuse' },
           ],
           '2a': [
-            /** A copy, or one sent again: the same answer again. */
+            /** A duplicate or retransmission gets the same response. */
             {
               guard: and(['isOfThisBallot', 'hasVotedSo']),
               target: '.following',
@@ -162,7 +162,7 @@ export const server = base
               },
             },
           },
-          /** There are no ballots left; it goes on as acceptor and learner. */
+          /** No ballot is left; it continues as an acceptor and learner. */
           exhausted: {},
         },
       },

@@ -1,4 +1,4 @@
-/** Answers to clients: the result of their command, or the leader to ask. */
+/** Responses to clients: the result of a command, or a redirect to the leader. */
 import { send } from '../../../model/machine/effects.ts';
 import type { Command } from './messages.ts';
 import {
@@ -14,7 +14,7 @@ import {
 export const servingGuards = {
   isApplied: ({ context, event }: RuleArgs) =>
     context.log.some((one) => isSame(one, requested(event))),
-  /** Clients tell their commands apart, so an equal one is the same one asked again. */
+  /** Commands are unique, so an equal one is a retry. */
   isOpen: ({ context, event }: RuleArgs) =>
     open(context).some(({ command }) => isSame(command, requested(event))),
   knowsLeader: ({ context }: RuleArgs) =>

@@ -1,4 +1,4 @@
-/** What servers compute over slots: votes, what a new leader adopts, what is missing. Pure functions over data. */
+/** Pure functions over slots: votes, the proposals of a new leader, and missing slots. */
 import { sharedLength } from '../../../model/data/once.ts';
 import { placeIn } from '../../../model/data/sorted.ts';
 import type { Address } from '../../../model/machine/effects.ts';
@@ -46,7 +46,7 @@ export function withVotes(votes: Votes, ballot: Ballot, entries: readonly Entry[
   return [...votes.slice(0, place), ...[...others, ...cast].sort((a, b) => a.slot - b.slot)];
 }
 
-/** What promises report. */
+/** The votes reported in promises, by acceptor. */
 export type Reports = Readonly<Record<Address, Votes>>;
 
 /**
@@ -70,8 +70,8 @@ function highest(votes: Votes): SlotVote | undefined {
 }
 
 /**
- * The first slot, of those that the leader of a ballot says are chosen, of which a server cannot know the command
- * by itself: it has not voted there in that ballot. Undefined when it knows all.
+ * The first slot that the leader has announced as chosen and whose command this server does not know, because it did
+ * not vote there in that ballot. Undefined if it knows them all.
  */
 export function firstMissing(
   log: readonly Command[],
@@ -83,7 +83,7 @@ export function firstMissing(
   return undefined;
 }
 
-/** What a server finds on its disk. */
+/** Recovers a server's promise and votes from its disk. */
 export function recoveredServer(records: readonly ServerRecord[]): {
   readonly maxBal: Ballot;
   readonly votes: Votes;

@@ -1,6 +1,6 @@
 /**
- * A client of the store on Multi-Paxos: one operation after the other, asked again after a time-out and of
- * another server until it is answered. Every request has a number, and with a session it is executed once.
+ * A client of the key-value store on Multi-Paxos. It runs one operation at a time, and retries at the next server after
+ * a timeout. Requests are numbered, and with a session each is executed exactly once.
  */
 import { and, assign, emit, setup } from 'xstate';
 import { canonical } from '../../../model/data/plain-data.ts';
@@ -28,14 +28,14 @@ export interface StoreClientInput extends SessionInput {
 }
 
 export interface StoreClientContext extends StoreClientInput, SessionContext {
-  /** The server that is asked. */
+  /** The server that it sends requests to. */
   readonly target: Address;
   readonly asked: StoreOperation | null;
 }
 
 type Event = Received<Message> | StoreOperation;
 
-/** What it wants in the log next: its registration, where it has none, or what it is asked. */
+/** Its next command: the registration if it has no session yet, or else the pending operation. */
 function request({
   self,
   sessions,
@@ -60,7 +60,7 @@ export const storeClient = setup({
     emitted: {} as Effect<Message, IncarnationRecord>,
   },
   guards: {
-    /** Requests differ in their numbers, so that an answer to another one is stale. */
+    /** Commands carry serial numbers, so a response to another command is stale. */
     isAnswer: ({ context, event }) =>
       event.type === 'REPLY' && canonical(event.command) === canonical(request(context)),
     ...sessionGuards,

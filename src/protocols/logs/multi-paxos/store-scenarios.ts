@@ -8,11 +8,11 @@ const fixedDelays = {
   forceLatency: constant(5),
   horizonMs: 5000,
 } as const;
-/** Of the operations that the clients declare. */
+/** These are among the operations that the clients declare. */
 const append = { type: 'APPEND', key: 'k1', value: 'c1.1 ' } as const;
 const put = { type: 'PUT', key: 'k1', value: 'c1.2 ' } as const;
 const get = { type: 'GET', key: 'k1' } as const;
-/** c1 only reads, and never hears of a new leader by a write; c2 only writes. So stale reads are seen. */
+/** c1 only reads, so no write redirects it to a new leader, and c2 only writes. This exposes stale reads. */
 const reads = Array.from({ length: 8 }, () => ({ process: 'c1', operation: get }));
 const writes = Array.from({ length: 6 }, (_, index) => ({
   process: 'c2',
@@ -47,7 +47,7 @@ export const storeScenarios = {
       { process: 'c2', operation: get, afterMs: 120 },
     ],
     faults: [
-      // s2 and s3 vote, and the next heartbeat, which would tell them that it is chosen, is cut off.
+      // s2 and s3 vote, but the heartbeat that would announce the slot as chosen is dropped.
       { fault: 'partition', groups: [['s1', 'c1']], atMs: 385, forMs: 1500 },
     ],
   },

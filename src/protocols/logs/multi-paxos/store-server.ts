@@ -1,6 +1,6 @@
 /**
- * A server of Multi-Paxos with a state machine on top: each command that is applied is executed, in the order of
- * the log, and its client gets the result. A command that was executed before is answered from the table of sessions.
+ * A Multi-Paxos server with a state machine. It executes commands in log order and returns the results. A retried
+ * command gets its cached result from the session table.
  */
 import { assign, emit } from 'xstate';
 import type { PlainData } from '../../../model/data/plain-data.ts';
@@ -9,9 +9,9 @@ import type { SessionStateMachine } from '../key-value-store/sessions.ts';
 import { server } from './server.ts';
 import { type RuleArgs, requested, type ServerContext } from './server-state.ts';
 
-/** The server that executes commands by the machine, whose initial state is its input `initial`. */
+/** A server for this state machine. The initial state is the input `initial`. */
 export function storeServerOf(machine: SessionStateMachine) {
-  /** What becomes of the state by the command in the last slot applied; a no-op changes nothing. */
+  /** Executes the command of the last applied slot; a no-op changes nothing. */
   const outcome = ({ log, state }: ServerContext): ReturnType<SessionStateMachine['apply']> => {
     const command = log.at(-1) ?? null;
     if (command === null) return { state, result: null };
@@ -22,14 +22,14 @@ export function storeServerOf(machine: SessionStateMachine) {
   return server.provide({
     guards: {
       /**
-       * Its answer is known from the replicated state. That a leader looks, before it appends, for the command
-       * in its log only spares a slot: two leaders may have got the same command chosen in two slots.
+       * Deduplication relies on the session table. Looking for the command in the log only saves a slot, because two
+       * leaders can get the same command chosen in two slots.
        */
       isApplied: (seen) => answered(seen) !== undefined,
     },
     actions: {
       execute: assign({ state: ({ context }) => outcome(context).state }),
-      /** Before the state has changed, so that the result is that of this command. */
+      /** Runs before the state changes, so that the result is that of this command. */
       replyToClient: emit(({ context }) =>
         send(context.clients[context.log.length] ?? [], {
           type: 'REPLY',

@@ -1,4 +1,4 @@
-/** A replicated key-value store on Multi-Paxos: linearizable for clients that send again what was not answered. */
+/** A replicated key-value store on Multi-Paxos. It is linearizable although clients retry after a timeout. */
 import { constant } from '../../../model/data/distribution.ts';
 import { onceForGrowing } from '../../../model/data/once.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';

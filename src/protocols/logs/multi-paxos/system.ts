@@ -56,7 +56,10 @@ export const multiPaxos = defineSystem({
   scenarios,
 });
 
-/** The same over a set of messages, which never leave it: loss, copies and reordering with the fewest states. */
+/**
+ * The variant for model checking. Its network is a set of messages that only grows, which covers loss, duplication and
+ * reordering.
+ */
 export const multiPaxosOverSet = variant(multiPaxos, 'set', {
   description: 'Multi-Paxos over a set of messages that never leave it, for exhaustive checks.',
   network: { order: 'set', idle: 'disabled' },

@@ -5,6 +5,7 @@
 import { type Address, nodeOfAddress } from '../../../model/machine/effects.ts';
 import type { LiveProcess, ProcessView } from '../../../model/system/view.ts';
 import { reaches } from '../../consensus/properties.ts';
+import { leadingGuards } from './leading.ts';
 import type { ServerRecord } from './messages.ts';
 import { type MultiPaxosView, quorumsOf } from './observer.ts';
 import type { ServerContext } from './server-state.ts';
@@ -38,7 +39,7 @@ export const hasBallotLeft = (view: MultiPaxosView): boolean =>
 export const settled = (view: MultiPaxosView): boolean =>
   waitingClients(view).length === 0 && laggards(view).length === 0;
 
-/** The reason why clients and servers that lag behind must wait; undefined if one of them can go on. */
+/** Why waiting clients and lagging servers are blocked; undefined if one of them can make progress. */
 export function blocked(view: MultiPaxosView): string | undefined {
   const waiting = [...waitingClients(view), ...laggards(view)];
   const helpful = serversThatCanProgress(view);
@@ -47,13 +48,19 @@ export function blocked(view: MultiPaxosView): string | undefined {
   if (waiting.length === 0 || reachAny(helpful)) return undefined;
   const who = waiting.map(nodeOfAddress).join(', ');
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
+  if (live(view).length > 0 && !live(view).some(canLead))
+    return `${who} ${verb} no leader, and no ballot is left (ballots=${view.parameters.ballots})`;
   const able = live(view).filter((one) => hasQuorums(view, one));
   return reachAny(able.map(({ address }) => address))
     ? `${who} ${verb} no leader that reaches a quorum`
     : `${who} ${verb} no server that reaches a quorum`;
 }
 
-/** Whether the server and those it reaches are a quorum of each phase that it has before it. */
+/** It leads, is in phase 1, or has a ballot left within the bound. */
+const canLead = (one: LiveServer): boolean =>
+  one.in('serving.leading') || one.in('serving.preparing') || leadingGuards.mayTakeBallot(one);
+
+/** Whether the server reaches a quorum for each phase that it still has to run. */
 function hasQuorums(view: MultiPaxosView, one: LiveServer): boolean {
   const { phase1, phase2 } = quorumsOf(view.parameters);
   const reached = live(view).filter(({ address }) => reaches(view, one.address, address));
@@ -63,7 +70,7 @@ function hasQuorums(view: MultiPaxosView, one: LiveServer): boolean {
 /** Leaders that reach a quorum, and servers that hear no leader, reach quorums and have a ballot left. */
 function serversThatCanProgress(view: MultiPaxosView): readonly Address[] {
   const leading = live(view).filter((one) => one.in('serving.leading'));
-  /** A server that hears a leader does not stand, also if that leader gets no answers. */
+  /** Heartbeats suppress elections even if the leader gets no responses. */
   const isSilenced = (one: LiveServer): boolean =>
     leading.some(
       (other) =>
@@ -72,6 +79,6 @@ function serversThatCanProgress(view: MultiPaxosView): readonly Address[] {
         other.context.maxBal >= one.context.maxBal,
     );
   return live(view)
-    .filter((one) => !one.in('serving.exhausted') && hasQuorums(view, one) && !isSilenced(one))
+    .filter((one) => canLead(one) && hasQuorums(view, one) && !isSilenced(one))
     .map(({ address }) => address);
 }

@@ -1,6 +1,6 @@
 /**
- * A client: it asks the view server for the primary, sends its requests there, and asks again when it is refused or
- * waits too long. One request is open at a time, and it is repeated unchanged until it is answered.
+ * A primary-backup client. It gets the primary from the view server, and queries it again after a rejection or a
+ * timeout. It has one pending request at a time, which it retries unchanged.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
 import {
@@ -25,7 +25,7 @@ export interface ClientInput {
   readonly self: Address;
   readonly viewServer: Address;
   readonly life: number;
-  /** What it has heard of the view. */
+  /** The last view that it received. */
   readonly view: View;
 }
 

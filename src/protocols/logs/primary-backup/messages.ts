@@ -1,12 +1,12 @@
-/** What view server, servers and clients of primary-backup replication tell each other, and what they keep. */
+/** The messages and records of primary-backup replication. */
 
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import type { Replica, Request, RequestId } from './replica.ts';
 
 /**
- * A server in one of its lives. A crash loses its state, so a name alone does not say whether a server still has the
- * state of a view. The lives of a server are counted from 1.
+ * A server and its incarnation, counted from 1. A crash loses the server's state, so its name alone does not show
+ * whether it still has the state of a view.
  */
 export interface Member {
   readonly server: Address;
@@ -21,11 +21,11 @@ export interface View {
 }
 
 export type Message =
-  /** Server to view server, again and again: it is alive, and has begun the view of that number. */
+  /** A server's periodic heartbeat to the view server, with the last view that it has started. */
   | { readonly type: 'PING'; readonly life: number; readonly view: number }
-  /** Client to view server: who is primary? */
+  /** A client's query for the current view. */
   | { readonly type: 'GET_VIEW' }
-  /** View server to the sender of a ping or a question. */
+  /** The response to PING and GET_VIEW. */
   | { readonly type: 'VIEW'; readonly view: View }
   /** Client to primary. */
   | { readonly type: 'REQUEST'; readonly request: Request }
@@ -33,18 +33,18 @@ export type Message =
   | { readonly type: 'REPLY'; readonly to: RequestId; readonly result: PlainData }
   /** Server to client: it is not the primary. */
   | { readonly type: 'NOT_PRIMARY'; readonly to: RequestId }
-  /** Primary to a new backup: all that it has executed, with what it has answered. */
+  /** State transfer to a new backup: the store and the cached responses. */
   | { readonly type: 'TRANSFER'; readonly view: number; readonly replica: Replica }
-  /** Backup to primary: it has that. */
+  /** The backup's acknowledgement of the state transfer. */
   | { readonly type: 'TRANSFERRED'; readonly view: number }
   /** Primary to backup, before it executes the request itself. */
   | { readonly type: 'FORWARD'; readonly view: number; readonly request: Request }
   /** Backup to primary: it has executed the request. */
   | { readonly type: 'FORWARDED'; readonly view: number; readonly to: RequestId }
-  /** Answer to a primary that takes this server for its backup: it is not. */
+  /** Rejects a primary that wrongly believes this server to be its backup. */
   | { readonly type: 'NOT_BACKUP'; readonly view: number };
 
-/** On the disk of the view server: each view that it has begun. */
+/** The view server's record of each view that it has started. */
 export type ViewRecord = View;
 
 export function isSameMember(one: Member | null, other: Member | null): boolean {

@@ -1,4 +1,4 @@
-/** What the properties know of the past: folded from the marks, and no more than they need. */
+/** The history that the properties need, folded from the marks. */
 import type { ObservedMark, Observer } from '../../../model/system/system.ts';
 import { type ObservedLog, observeLog, replicatedLogObserver } from '../properties.ts';
 import type { Member, View } from './messages.ts';
@@ -11,19 +11,19 @@ type Table = Replica['executed'];
 export interface Observed extends ObservedLog {
   /** The last view that the view server has begun. */
   readonly view: View;
-  /** The last view in which a primary has acted, that primary, and what it had executed when it began. */
+  /** The last view in which a primary was active, that primary, and what it had executed at the start. */
   readonly acting: {
     readonly view: number;
     readonly primary: Member;
     readonly executed: Table;
   } | null;
-  /** Of each client, the last request that was answered. */
+  /** The last acknowledged request of each client. */
   readonly answered: Readonly<Record<string, RequestId>>;
-  /** The first view in which two servers acted as primary. */
+  /** The first view in which two servers acted as primary: split brain. */
   readonly divided: number | null;
-  /** The first view whose primary was neither primary nor backup of a view before that had begun. */
+  /** The first view whose primary was neither the primary nor the backup of the previous started view. */
   readonly usurped: number | null;
-  /** A request that was answered, and that a primary of a later view knows nothing of. */
+  /** An acknowledged request that the primary of a later view does not have. */
   readonly lost: RequestId | null;
 }
 
@@ -53,7 +53,7 @@ export const observer: Observer<Observed> = {
 
 function withView(observed: Observed, view: View): Observed {
   const { number, primary, backup } = observed.view;
-  // A view server that comes back goes on with the view that it had.
+  // A restarted view server continues with its last view.
   if (number === view.number) return observed;
   const hasBegun = number === 0 || observed.acting?.view === number;
   const succeeds = number === 0 || [primary, backup].some((one) => isSameMember(one, view.primary));

@@ -1,6 +1,6 @@
 /**
- * The properties of primary-backup replication: clients see one store; there is one primary at a time; answered
- * requests are kept while a server that has them is left. And when its runs may end waiting.
+ * The properties of primary-backup replication: linearizability, one primary at a time, and no loss of acknowledged
+ * requests while a server with the state survives. Also when a run is legitimately blocked.
  */
 import {
   type AlwaysPossible,
@@ -15,7 +15,7 @@ import type { ServerContext } from './server.ts';
 import type { ViewServerContext } from './view-server.ts';
 import { isAlive } from './views.ts';
 
-/** The view of a state, as far as these properties look. */
+/** The part of the view that these properties read. */
 export type PrimaryBackupView = Pick<
   StateView<Record<never, never>, Observed>,
   'observed' | 'all' | 'isConnected'
@@ -46,9 +46,9 @@ export const acknowledgedKept: Invariant<PrimaryBackupView> = invariant(
 );
 
 /**
- * While a server that has the state can go on with it, all clients can be answered. A late ping of a server that has
- * crashed since can make it the backup of a view, which its primary then cannot begin. `lossOf` names such a view, so
- * nothing is asked there; in every state before it, that ping may also stay undelivered.
+ * While a server with the state survives, all clients can get responses. A late ping of a crashed server can make it
+ * the backup of a view that its primary then cannot start. `lossOf` recognises such a view, which is exempt; in every
+ * earlier state that ping may also stay undelivered.
  */
 export const progress: AlwaysPossible<PrimaryBackupView> = alwaysPossible(
   'progress',
@@ -65,13 +65,13 @@ function viewServerOf({ all: [first] }: PrimaryBackupView): ViewServerContext | 
   return first?.up === true ? (first.context as ViewServerContext) : undefined;
 }
 
-/** Whether that life of the server is still going on. */
+/** Whether that incarnation of the server is still running. */
 function isIncarnationUp({ all }: PrimaryBackupView, member: Member | null): boolean {
   const one = all.find(({ address }) => address === member?.server);
   return one?.up === true && (one.context as ServerContext).life === member?.life;
 }
 
-/** The reason why no client can be answered again, whatever the network does; undefined if one can. */
+/** Why no client can ever get a response again; undefined if one can. */
 export function lossOf(view: PrimaryBackupView): string | undefined {
   const viewServer = viewServerOf(view);
   if (viewServer === undefined) return 'the view server is down';
@@ -104,12 +104,12 @@ function isOneOf(one: Member, ...members: readonly (Member | null)[]): boolean {
   return members.some((member) => member?.server === one.server && member.life === one.life);
 }
 
-/** Nothing is left to wait for when no client waits. */
+/** A run has settled when no client waits. */
 export function settled({ all }: PrimaryBackupView): boolean {
   return all.every((one) => !one.up || !one.in('asking'));
 }
 
-/** The reason why clients must wait: the state is lost, or two nodes cannot reach each other. */
+/** Why clients are blocked: the state is lost, or two nodes are partitioned. */
 export function blocked(view: PrimaryBackupView): string | undefined {
   const cut = view.all.find(({ node }) =>
     view.all.some((other) => !view.isConnected(node, other.node)),

@@ -1,7 +1,6 @@
 /**
- * What primary and backup both hold: the store, and for each client what its last request was answered, so that a
- * request that comes again is answered and not executed (at most once). The table belongs to the state: a backup
- * that gets the store alone executes again what was executed before.
+ * The state of primary and backup: the store, and each client's last response, which gives at-most-once execution. The
+ * response cache is part of the state transfer, or a new primary would execute retries again.
  */
 
 import type { PlainData } from '../../../model/data/plain-data.ts';
@@ -9,7 +8,7 @@ import type { Address } from '../../../model/machine/effects.ts';
 import type { StoreQuery, StoreWrite } from '../key-value-store/key-value.ts';
 import { keyValueStore } from '../key-value-store/key-value.ts';
 
-/** A request is identified by its client, the life of the client, and its number in that life. */
+/** A request is identified by its client, the client's incarnation, and a serial number. */
 export interface RequestId {
   readonly client: Address;
   readonly life: number;
@@ -35,7 +34,7 @@ export interface Replica {
 
 export const emptyReplica: Replica = { store: keyValueStore.initial, index: 0, executed: {} };
 
-/** Whether the client has been answered this request, or has itself gone on to a later one. */
+/** Whether this request or a later one of its client has been executed. */
 export function isPast(
   { executed }: Pick<Replica, 'executed'>,
   { client, life, sequence }: RequestId,
@@ -45,7 +44,7 @@ export function isPast(
   return last.life > life || last.sequence >= sequence;
 }
 
-/** What the request was answered; undefined when it was not executed, or its client has gone on. */
+/** Undefined if the request was not executed, or its client has sent a later one. */
 export function cachedResponse(
   { executed }: Replica,
   { client, life, sequence }: RequestId,
@@ -54,7 +53,7 @@ export function cachedResponse(
   return last?.life === life && last.sequence === sequence ? last.result : undefined;
 }
 
-/** The replica after a request that is not past. Primary and backup do the same with it. */
+/** Executes a new request. Primary and backup use the same function. */
 export function execute(replica: Replica, request: Request): Replica {
   const { client, life, sequence, operation } = request;
   const index = replica.index + 1;

@@ -1,9 +1,9 @@
-/** Situations of primary-backup replication: what it survives, what it stands still in for good, and what breaks it. */
+/** The scenarios of primary-backup replication: what it survives, what blocks it permanently, and what breaks it. */
 import { constant } from '../../../model/data/distribution.ts';
 import type { Fault } from '../../../model/situation/faults.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
-/** s1 is heard first, and so is the first primary; by 150 ms s2 is its backup. Clients go on asking for a second. */
+/** s1 pings first and becomes the primary; by 150 ms s2 is its backup. Clients send requests for one second. */
 const settledMs = 150;
 const asking = {
   links: [{ from: 's1', to: 'viewserver', latency: constant(1) }],

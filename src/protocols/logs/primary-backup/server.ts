@@ -1,7 +1,7 @@
 /**
- * A server: idle, backup or primary, according to the last view that it has heard of. In every role it pings the view
- * server. The primary executes requests one at a time, each after its backup has executed it. This holds for reads too:
- * the backup's refusal is how a primary learns that it has been replaced.
+ * A server is idle, backup or primary, according to the last view that it received. In every role it pings the view
+ * server. The primary executes one request at a time, after its backup. Reads are forwarded too, because the backup's
+ * rejection is how a primary learns that it has been replaced.
  */
 import { and, assertEvent, assign, emit, not, setup } from 'xstate';
 import {
@@ -34,15 +34,15 @@ export interface ServerInput {
   readonly self: Address;
   readonly viewServer: Address;
   readonly life: number;
-  /** The view in which it begins, with no requests executed yet; a later life begins in none. */
+  /** Its initial view, with an empty store. After a restart it has none. */
   readonly view: View;
 }
 
 export interface ServerContext extends ServerInput {
-  /** The view that it tells in its pings: the last that it has begun. A primary begins one by bringing up its backup. */
+  /** The last view that it has started, reported in its pings. A primary starts a view by transferring its state. */
   readonly begun: number;
   readonly replica: Replica;
-  /** Requests that the primary has not executed yet, one of each client, first come first served. */
+  /** The primary's queue of requests, at most one per client. */
   readonly waiting: readonly Request[];
 }
 
@@ -54,13 +54,13 @@ const first = ({ waiting }: ServerContext): Request => {
   return request;
 };
 
-/** The changes when a request is executed. Waiting requests that their clients have given up are removed. */
+/** The context after executing a request. Queued requests that their clients have abandoned are removed. */
 function executing({ replica, waiting }: ServerContext, request: Request) {
   const after = execute(replica, request);
   return { replica: after, waiting: waiting.filter((one) => !isPast(after, one)) };
 }
 
-/** Left right before the execution. */
+/** The mark emitted just before the execution. */
 const applied = ({ replica }: ServerContext, request: Request) =>
   mark('applied', { index: replica.index + 1, command: request });
 
@@ -86,7 +86,7 @@ export const server = setup({
       assertEvent(event, 'VIEW');
       return event.view.number > context.view.number;
     },
-    /** A view names lives: a message from before the crash must not make its next life primary. */
+    /** A view names incarnations, so a message from before a crash cannot make the restarted server primary. */
     makesMePrimary: ({ context, event }) => {
       assertEvent(event, 'VIEW');
       return isSameMember(event.view.primary, me(context));
@@ -111,7 +111,7 @@ export const server = setup({
       assertEvent(event, 'REQUEST');
       return cachedResponse(context.replica, event.request) !== undefined;
     },
-    /** A request before the last one of its client, which does not wait for it any more. */
+    /** A request older than the last one of its client, which no longer waits for it. */
     isForgotten: ({ context, event }) => {
       assertEvent(event, 'REQUEST');
       return isPast(context.replica, event.request);
@@ -124,7 +124,7 @@ export const server = setup({
       assertEvent(event, ['TRANSFER', 'FORWARD']);
       return event.view === context.view.number;
     },
-    /** Whether what is forwarded has been executed before: then it is acknowledged, and no more. */
+    /** A forwarded request that was already executed is only acknowledged. */
     isExecuted: ({ context, event }) => {
       assertEvent(event, 'FORWARD');
       return isPast(context.replica, event.request);
@@ -144,7 +144,7 @@ export const server = setup({
       mark('primary', { view: view.number, life, executed: replica.executed }),
     ),
     dropWaiting: assign({ waiting: [] }),
-    /** The whole of it: the store, and what each client was answered last. */
+    /** Transfers the store and the cached responses. */
     transfer: emit(({ context: { view, replica } }) =>
       send(view.backup?.server ?? [], { type: 'TRANSFER', view: view.number, replica }),
     ),
@@ -250,7 +250,7 @@ export const server = setup({
             backup: {
               initial: 'empty',
               states: {
-                /** What it had in an earlier view may have gone on without it, and does not count. */
+                /** State from an earlier view may be stale, so it is not used. */
                 empty: {
                   on: {
                     TRANSFER: {
@@ -260,7 +260,7 @@ export const server = setup({
                     },
                   },
                 },
-                /** The state is installed once: a copy that comes late would undo what was executed since. */
+                /** The state is installed once: a late duplicate would undo later requests. */
                 ready: {
                   on: {
                     TRANSFER: { guard: 'isOfMyView', actions: 'acknowledgeTransfer' },
@@ -282,7 +282,7 @@ export const server = setup({
                   { guard: 'isWaiting' },
                   { actions: 'await' },
                 ],
-                /** It has been deposed, perhaps: the view server knows. */
+                /** It may have been deposed, so it queries the view server. */
                 NOT_BACKUP: { guard: 'isFromMyBackup', actions: 'ping' },
               },
               states: {

@@ -1,4 +1,4 @@
-/** Primary-backup replication of a key-value store, as a system: view server, servers, clients, and what is asked of them. */
+/** Primary-backup replication of a key-value store, as a system: a view server, servers, clients and properties. */
 import { constant } from '../../../model/data/distribution.ts';
 import { integer } from '../../../model/data/parameters.ts';
 import { defineProcess, replicate } from '../../../model/machine/process.ts';
@@ -25,14 +25,14 @@ import { noView, type Servers } from './views.ts';
 
 const viewServerId = 'viewserver';
 
-/** The view in which a system begins whose s1 and s2 are primary and backup already. */
+/** The initial view if s1 and s2 start as primary and backup. */
 const pairOfTwo: View = {
   number: 1,
   primary: { server: 's1', life: 1 },
   backup: { server: 's2', life: 1 },
 };
 
-/** The members of a view count as heard when the view server begins with it. */
+/** The members of the view that the view server starts with count as alive. */
 function initialLiveness({ primary, backup }: View, patience: number): Servers {
   const members = [primary, backup].filter((member) => member !== null);
   return Object.fromEntries(
@@ -87,7 +87,7 @@ export const primaryBackup = defineSystem({
           views,
         },
         delays: { check: constant(checkMs) },
-        // Whether its last view was acknowledged it hears again from the primary.
+        // The primary's next ping shows again whether the last view was acknowledged.
         recover: (records) => {
           const last = records.at(-1);
           return {
@@ -150,7 +150,7 @@ export const primaryBackup = defineSystem({
   scenarios,
 });
 
-/** Over a set of messages, which has fewer states: each may arrive at any time, again, or never. */
+/** The variant for model checking. Its network is a set of messages that only grows, which has fewer states. */
 export const primaryBackupOverSet = variant(primaryBackup, 'set', {
   description: 'Primary-backup over a set of messages that never leave it, for exhaustive checks.',
   network: { order: 'set' },

@@ -1,7 +1,7 @@
 /**
- * The view server appoints the primary and the backup. It begins another view when one of them is dead or missing, but
- * not before the primary has begun the present view. It forces a view to disk before it announces it, so after a crash
- * it continues with the same view. (The labs assume that it never fails.)
+ * The view server appoints the primary and the backup. It starts a new view when one of them is dead or missing, but
+ * only after the primary has acknowledged the current view. It persists a view before it announces it. (The MIT 6.824
+ * labs assume that it never fails.)
  */
 import { and, assertEvent, assign, emit, setup } from 'xstate';
 import { type Effect, mark, type Received, send, write } from '../../../model/machine/effects.ts';
@@ -10,12 +10,12 @@ import { checked, nextView, type Servers } from './views.ts';
 
 export interface ViewServerContext {
   readonly view: View;
-  /** Whether the primary of the view has said that it has begun it. */
+  /** Whether the primary has acknowledged the view. */
   readonly acknowledged: boolean;
   readonly servers: Servers;
-  /** A server is taken for dead when it has not pinged for this number of checks in a row. */
+  /** A server is considered dead after this many consecutive checks without a ping. */
   readonly patience: number;
-  /** The last view that it begins; checks need a small one. */
+  /** The highest view number; a bound that makes checks finite. */
   readonly views: number;
 }
 
@@ -27,7 +27,7 @@ export const viewServer = setup({
     emitted: {} as Effect<Message, ViewRecord>,
   },
   guards: {
-    /** A ping that was on its way while its sender died and came back. */
+    /** A ping that was in flight while its sender crashed and restarted. */
     isFromFormerLife: ({ context, event }) => {
       assertEvent(event, 'PING');
       return event.life < (context.servers[event.from]?.life ?? 0);
@@ -39,7 +39,7 @@ export const viewServer = setup({
         isSameMember(view.primary, { server: event.from, life: event.life })
       );
     },
-    /** Without it the view server could run ahead of the servers, and make one primary that has no state yet. */
+    /** Without this rule the view server could run ahead, and promote a server that has no state yet. */
     isAcknowledged: ({ context }) => context.acknowledged,
     isAnotherViewDue: ({ context: { view, servers } }) => nextView(view, servers) !== undefined,
     hasView: ({ context }) => context.view.number > 0,

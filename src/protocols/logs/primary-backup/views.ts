@@ -1,8 +1,8 @@
-/** The rules by which one view follows another, as functions of what the view server has heard. */
+/** The view change rules, as pure functions of the pings received. */
 import type { Address } from '../../../model/machine/effects.ts';
 import { isSameMember, type Member, type View } from './messages.ts';
 
-/** What the view server knows of a server: its latest life, and how many checks it lives on without a ping. */
+/** A server's latest incarnation, and the number of checks left before it is considered dead. */
 export interface ServerLiveness {
   readonly life: number;
   readonly checksLeft: number;
@@ -12,7 +12,7 @@ export type Servers = Readonly<Record<Address, ServerLiveness>>;
 
 export const noView: View = { number: 0, primary: null, backup: null };
 
-/** Time has passed for all of them. Who is dead is remembered, since a ping of a former life may still come. */
+/** One check has passed. Dead servers are kept, because a ping of an earlier incarnation may still arrive. */
 export function checked(servers: Servers): Servers {
   return Object.fromEntries(
     Object.entries(servers).map(([server, { life, checksLeft }]) => [
@@ -22,7 +22,7 @@ export function checked(servers: Servers): Servers {
   );
 }
 
-/** A server that has come back under a new life is as dead as one that is silent. */
+/** A server that has restarted counts as dead in its earlier incarnation. */
 export function isAlive(servers: Servers, member: Member | null): boolean {
   if (member === null) return false;
   const heard = servers[member.server];

@@ -4,6 +4,7 @@
  * the run is stuck.
  */
 import type { Address } from '../../../model/machine/effects.ts';
+import { exhaustedBound } from './bounds.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './core/log.ts';
 import { type LiveServer, liveServers, type RaftView, serversOf } from './observer.ts';
 import { isClient, quorumOf, reaches } from './quorum.ts';
@@ -37,6 +38,13 @@ export function settled(view: RaftView): boolean {
 
 /** Why no client can get a response; undefined if one can. */
 export function blocked(view: RaftView): string | undefined {
+  const bound = exhaustedBound(liveServers(view));
+  return bound !== undefined && quorumOf(view) !== undefined
+    ? bound
+    : (faultThatBlocks(view) ?? bound);
+}
+
+function faultThatBlocks(view: RaftView): string | undefined {
   const helpful = serversThatCanProgress(view);
   if (helpful.length === 0) {
     if (quorumOf(view) !== undefined) return 'no server that could be elected reaches a majority';
@@ -45,19 +53,19 @@ export function blocked(view: RaftView): string | undefined {
     const why = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
     return `no majority of the servers is up and connected${why}`;
   }
-  const askers = waitingClients(view);
+  const clients = waitingClients(view);
   // A client that reaches servers but gets no response keeps retrying, so some server always lacks the last command.
-  const isBusy = askers.some((client) =>
+  const isBusy = clients.some((client) =>
     liveServers(view).some(({ address }) => view.isConnected(client, address)),
   );
-  const waiting = [...askers, ...(isBusy ? [] : laggards(view))];
+  const waiting = [...clients, ...(isBusy ? [] : laggards(view))];
   if (waiting.length === 0) return undefined;
   const near = helpful.filter((other) => waiting.some((one) => reaches(view, one, other)));
-  const disturbers = near.map((one) => disruptiveServer(view, one));
+  const disruptors = near.map((one) => disruptiveServer(view, one));
   if (near.length > 0)
-    return disturbers.includes(undefined)
+    return disruptors.includes(undefined)
       ? undefined
-      : `${disturbers[0]} does not hear everybody and forces out leaders by ever higher terms`;
+      : `${disruptors[0]} does not hear everybody and forces out leaders by ever higher terms`;
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }

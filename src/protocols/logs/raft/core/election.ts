@@ -47,7 +47,9 @@ export const onRequestVote = [
 
 export const electionGuards = {
   /** Bounds a model check: the last term, and the candidates allowed in each term. Simulations set neither. */
-  mayStand: ({ context: { self, term: currentTerm, lastTerm, standing } }: RuleArgs) =>
+  mayStand: ({
+    context: { self, term: currentTerm, lastTerm, standing },
+  }: Pick<RuleArgs, 'context'>) =>
     currentTerm < lastTerm &&
     (standing.length === 0 || standing[currentTerm]?.includes(self) === true),
   /** At most one vote per term, first come, first served. */

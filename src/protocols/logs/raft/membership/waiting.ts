@@ -1,5 +1,6 @@
 /** When a run with membership changes has settled, and when it is legitimately blocked. */
 import type { Address } from '../../../../model/machine/effects.ts';
+import { exhaustedBound } from '../bounds.ts';
 import { liveServers, type RaftView, serversOf } from '../observer.ts';
 import { isRequester, reaches } from '../quorum.ts';
 import { isVoter } from './configuration.ts';
@@ -8,9 +9,9 @@ import { membershipGuards } from './single-server.ts';
 
 /** All clients and the administrator have their responses. Without clients, some entry has been committed. */
 export function settled({ all, observed }: RaftView): boolean {
-  const askers = all.filter(({ address }) => isRequester(address));
-  if (askers.length === 0) return Object.keys(observed.entries).length > 0;
-  return askers.every((asker) => !asker.up || asker.in('idle'));
+  const requesters = all.filter(({ address }) => isRequester(address));
+  if (requesters.length === 0) return Object.keys(observed.entries).length > 0;
+  return requesters.every((requester) => !requester.up || requester.in('idle'));
 }
 
 /** Why the run is blocked: no quorum of the configurations in force, or a node partitioned from a server. */
@@ -25,6 +26,8 @@ export function blocked(view: RaftView): string | undefined {
   const up = view.all.filter((one) => one.up);
   const cutOff = up.find(({ address }) => !live.every((server) => reaches(view, address, server)));
   if (cutOff !== undefined) return `${cutOff.address} does not reach every server`;
+  const bound = exhaustedBound(liveServers(view));
+  if (bound !== undefined) return bound;
   const removed = disruptiveServer(view);
   return removed === undefined
     ? undefined

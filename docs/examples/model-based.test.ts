@@ -1,0 +1,86 @@
+/**
+ * Model-based testing: `@xstate/graph` generates event sequences from a protocol's machine, and a hand-written
+ * implementation must send the same messages as the machine after every event.
+ *
+ *     npx vitest run test/examples/model-based.test.ts
+ */
+import { getShortestPaths } from '@xstate/graph';
+import { instantiate } from 'counterpoint';
+import { twoPhaseCommit } from 'counterpoint/protocols';
+import { expect, test } from 'vitest';
+import {
+  type AnyEventObject,
+  type AnyMachineSnapshot,
+  initialTransition,
+  transition,
+} from 'xstate';
+
+/** The code under test: a two-phase commit participant. It returns the types of the messages that it sends. */
+export class Participant {
+  state: 'working' | 'voting' | 'prepared' | 'committed' | 'aborted' = 'working';
+
+  handle(event: string): readonly string[] {
+    const { state } = this;
+    const hasNotVoted = state === 'working' || state === 'voting';
+    if (event === 'PREPARE' && state === 'working') return this.#enter('voting');
+    if (event === 'PREPARE' && (state === 'prepared' || state === 'aborted')) return ['VOTE'];
+    if (event === 'CAN_COMMIT' && state === 'voting') return this.#enter('prepared', 'VOTE');
+    if (event === 'CANNOT_COMMIT' && state === 'voting') return this.#enter('aborted', 'VOTE');
+    if (event === 'COMMIT' && !hasNotVoted && state !== 'aborted')
+      return this.#enter('committed', 'ACK');
+    if (event === 'ABORT' && state !== 'committed') return this.#enter('aborted', 'ACK');
+    if (event === 'INQUIRE' && state === 'committed') return ['COMMIT'];
+    if (event === 'INQUIRE' && state !== 'prepared') return this.#enter('aborted', 'ABORT');
+    return [];
+  }
+
+  #enter(state: Participant['state'], ...messages: string[]): readonly string[] {
+    this.state = state;
+    return messages;
+  }
+}
+
+// 1. The model: the machine and the input of one process.
+const [definition] = instantiate(twoPhaseCommit).node('p1').processes;
+if (definition === undefined) throw new Error('p1 has no process');
+const { machine, input } = definition.process;
+
+// 2. The events to try in every state. A received message names its sender.
+const events = ['PREPARE', 'CAN_COMMIT', 'CANNOT_COMMIT', 'COMMIT', 'ABORT', 'INQUIRE'].map(
+  (type) => ({ type, from: 'coordinator' }),
+);
+
+// 3. One test per transition: the shortest path to each state, followed by each event.
+const options = {
+  input,
+  events,
+  filterEvents: (_: unknown, event: AnyEventObject) => 'from' in event,
+};
+export const sequences = getShortestPaths(machine, options).flatMap(({ steps }) =>
+  events.map((last) => [...steps.slice(1).map(({ event }) => event), last]),
+);
+
+/** The parameters of an `emit` action; only a `send` effect has a message. */
+type Emitted = { readonly event?: { readonly message?: { readonly type: string } } };
+
+/** Runs the events through both. A step of the machine returns its effects as data. */
+export function expectConformance(
+  participant: Participant,
+  sequence: readonly AnyEventObject[],
+): void {
+  let snapshot: AnyMachineSnapshot = initialTransition(machine, input)[0];
+  for (const event of sequence) {
+    const [next, actions] = transition(machine, snapshot, event);
+    const sent = actions.flatMap(
+      ({ params }) => (params as Emitted | undefined)?.event?.message?.type ?? [],
+    );
+    expect(participant.handle(event.type)).toEqual(sent);
+    expect(participant.state).toBe(next.value);
+    snapshot = next;
+  }
+}
+
+for (const sequence of sequences)
+  test(sequence.map(({ type }) => type).join(', '), () =>
+    expectConformance(new Participant(), sequence),
+  );

@@ -1,0 +1,40 @@
+/** The bounds that make a model check finite can stop a run. Such a run is blocked by the bound, not stuck. */
+import type { Address } from '../../../model/machine/effects.ts';
+import { electionGuards } from './core/election.ts';
+import { lastIndex } from './core/log.ts';
+import { peers, type ServerContext } from './core/state.ts';
+import { membershipGuards } from './membership/single-server.ts';
+
+interface BoundedServer {
+  readonly context: ServerContext;
+  in(state: 'leader'): boolean;
+}
+
+/** Which bound keeps these live servers from making progress. Undefined if none does, as with the default parameters. */
+export function exhaustedBound(live: readonly BoundedServer[]): string | undefined {
+  const leaders = live.filter((one) => one.in('leader'));
+  if (leaders.some(({ context }) => needsHeartbeat(context, live)))
+    return 'a follower lags behind the leader, and heartbeats are disabled (heartbeatMs=0)';
+  const voters = live.filter((one) => membershipGuards.isElectable(one));
+  if (
+    leaders.length > 0 ||
+    voters.length === 0 ||
+    voters.some((one) => electionGuards.mayStand(one))
+  )
+    return undefined;
+  return 'there is no leader, and the bounds on terms and candidates allow no further election';
+}
+
+/** Only a heartbeat resends lost entries and announces the last commitIndex. */
+function needsHeartbeat(leader: ServerContext, live: readonly BoundedServer[]): boolean {
+  const { heartbeats, log, commit: commitIndex, match: matchIndex } = leader;
+  const followers: readonly Address[] = peers(leader);
+  return (
+    !heartbeats &&
+    live.some(
+      ({ context: { self, commit } }) =>
+        followers.includes(self) &&
+        ((matchIndex[self] ?? 0) < lastIndex(log) || commit < commitIndex),
+    )
+  );
+}
