@@ -1,4 +1,4 @@
-/** All commit protocols with their claims: what the contract suite and the matrix page run over. */
+/** All commit protocols with their claims: the input of the contract suite and the fault matrix page. */
 import type { CommitProtocol } from './contract.ts';
 import { paxosCommitProtocols } from './paxos-commit/claims.ts';
 import { quorumThreePhaseCommitProtocols } from './quorum-three-phase-commit/claims.ts';

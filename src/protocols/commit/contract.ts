@@ -1,7 +1,7 @@
 /**
- * What a commit protocol says about itself, so that one contract suite and one matrix page serve all: its
- * claims, which are questions to the checker with their answers, and what it does under each fault. Both
- * sides are tested: what is claimed to hold is proved, what is not is found.
+ * The contract of a commit protocol: its claims, which are checks with their expected verdicts, and its behaviour under
+ * each fault. One test suite and one matrix page serve all protocols. Claims that hold are verified, and claimed
+ * violations must be found.
  */
 import type { Timing } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -13,16 +13,16 @@ export interface Claim {
   /** Default: the timing and the scope that the system declares. */
   readonly timing?: Timing;
   readonly scope?: Readonly<Record<string, number | boolean>>;
-  /** Exactly these properties are found violated; none: all hold, `non-blocking` among them. */
+  /** Exactly these properties are violated. Empty: all hold, including `non-blocking`. */
   readonly violated: readonly string[];
-  /** The budget of states, where only a violation is looked for. */
+  /** The state budget, if the claim only looks for a violation. */
   readonly maxStates?: number;
 }
 
-/** `ok`: safe, and every process that is up decides. `blocks`: until a failure is repaired. */
+/** `ok`: safe, and every live process decides. `blocks`: until a failure is repaired. */
 export type FaultOutcome = 'ok' | 'abort' | 'blocks' | 'violates';
 
-/** The faults of the matrix, and the scenarios that show each unless a protocol names others. */
+/** The faults of the matrix, with the default scenarios for each. */
 export const matrixFaults = {
   participantCrashBeforeVote: {
     says: 'A participant crashes before it votes',
@@ -67,27 +67,27 @@ export const matrixFaults = {
 
 export type MatrixFault = keyof typeof matrixFaults;
 
-/** What a protocol does under one fault; undefined where the situation does not arise in it. */
+/** A protocol's behaviour under one fault; undefined if the fault does not apply to it. */
 export interface FaultCell {
-  /** What may be seen; the literature's claim. */
+  /** The allowed outcomes, according to the literature. */
   readonly outcomes: readonly FaultOutcome[];
   /** The scenarios that show it. Default: those of {@link matrixFaults}. */
   readonly scenarios?: readonly string[];
-  /** Where it is `ok`, all decide, but perhaps to abort; otherwise they commit, since all have voted yes. */
+  /** With `ok`, the decision may be abort. Otherwise it must be commit, because all voted yes. */
   readonly mayAbort?: boolean;
 }
 
 export interface CommitProtocol {
   /** Has the parameters `participants` and `votes`, participants named p1, p2, ... and marks as in `properties.ts`. */
   readonly system: AnySystem;
-  /** Its name for people: `Two-phase commit, cooperative`. */
+  /** The display name: `Two-phase commit, cooperative`. */
   readonly title: string;
   /** Parameters that make it this variant. */
   readonly parameters?: Readonly<Record<string, number | string | boolean>>;
   readonly claims: readonly Claim[];
   readonly underFaults: Readonly<Partial<Record<MatrixFault, FaultCell>>>;
-  /** Scenarios that go beyond what it survives: a run of them violates a property. */
+  /** Scenarios outside its fault model: a run of each violates a property. */
   readonly beyond: readonly string[];
-  /** Why a run within its assumptions may end waiting. Absent: it never does. */
+  /** The reasons for which a run within its fault model may end blocked. Absent: it never blocks. */
   readonly mayWait?: RegExp;
 }

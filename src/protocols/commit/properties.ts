@@ -16,7 +16,7 @@ export type Decision = 'commit' | 'abort';
 /** A vote: yes or no, or a yes of a participant that has only read and needs no decision. */
 export type Vote = boolean | 'read';
 
-/** What the observer knows of each process: its decision (or that it reversed one) and its vote. */
+/** The observer's state: each process's vote and its decision, or that it reversed one. */
 export interface Observed {
   readonly decided: Readonly<Record<Address, Decision | 'reversed'>>;
   readonly votes: Readonly<Record<Address, Vote>>;
@@ -41,13 +41,13 @@ export const observer: Observer<Observed> = {
   },
 };
 
-/** The view, as far as these properties look: any system whose observer keeps {@link Observed}. */
+/** The part of the view that these properties read, in any system whose observer keeps {@link Observed}. */
 export type CommitView = Pick<
   View<Record<never, never>, Observed>,
   'parameters' | 'all' | 'observed' | 'isUp' | 'isConnected' | 'records'
 >;
 
-/** Whether a process has come to that decision. */
+/** Whether some process has made this decision. */
 function someDecidedTo({ observed: { decided } }: CommitView, decision: string): boolean {
   for (const address in decided) if (decided[address] === decision) return true;
   return false;
@@ -125,7 +125,7 @@ export const nonTriviality = invariant<CommitView>(
   },
 );
 
-/** AC5 where to decide is all that is to be done: once failures are repaired and stay away, everybody decides. */
+/** AC5: once all failures are repaired and no more occur, every process can decide. */
 export const everybodyDecides = alwaysPossible<CommitView>(
   'AC5 termination',
   ({ all }) => all.every(hasDecided),
@@ -135,7 +135,7 @@ export const everybodyDecides = alwaysPossible<CommitView>(
   },
 );
 
-/** Up and undecided, unless it was never asked. */
+/** Up and undecided, after having been asked to vote. */
 export const waits = (process: ProcessView): process is LiveProcess =>
   process.up && !process.in('idle') && !hasDecided(process);
 
@@ -146,7 +146,7 @@ export const nobodyWaits = ({ all }: CommitView): boolean => !all.some(waits);
 export const isRepair = ({ type }: { readonly type: string }): boolean =>
   type === 'restart' || type === 'mend';
 
-/** A decision needs no failed process to come back; two-phase commit does not have this. */
+/** Non-blocking: a decision needs no failed process to recover. Two-phase commit violates this. */
 export const nonBlocking = alwaysPossible<CommitView>(
   'non-blocking',
   (view) => participants(view).every((process) => !process.up || hasDecided(process)),

@@ -1,8 +1,8 @@
-/** What the scenarios of commit protocols have in common: constant latencies, moments of a crash, and some as a whole. */
+/** What the scenarios of commit protocols share: constant latencies, crash points, and common scenarios. */
 import { constant } from '../../model/data/distribution.ts';
 import type { Scenario } from '../../model/situation/scenario.ts';
 
-/** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
+/** Fixed delays keep traces readable: 10 ms per message, 5 ms per forced write. */
 export const fixedDelays = {
   latency: constant(10),
   forceLatency: constant(5),
@@ -33,7 +33,7 @@ export const duplicatedMessages = {
   faults: [{ fault: 'duplication', probability: 0.5, atMs: 0, forMs: 1000 }],
 } as const satisfies Scenario;
 
-/** Of those that have a coordinator which asks for votes, three-phase commit and its variants. */
+/** The scenarios shared by three-phase commit and its variants. */
 export const threePhases = {
   noVote: {
     description: 'The last participant votes no.',

@@ -1,14 +1,14 @@
 /**
- * Guards and actions that three-phase commit and its variants have alike: what a participant says and writes of its
- * vote, what a coordinator asks for, how everybody decides and tells. Each machine lists them among its own, so that
- * variants replace them by their names there. Actions are made for the machine's types of context and event.
+ * Guards and actions shared by three-phase commit and its variants: voting, requesting votes, deciding and announcing.
+ * Each machine lists them among its own, so that variants can replace them by name. The actions are generic in the
+ * machine's context and event types.
  */
 import { emit, type MachineContext } from 'xstate';
 import { type Address, type Effect, mark, send, write } from '../../model/machine/effects.ts';
 import type { Decision } from './properties.ts';
 import { senderOf, type VoteCount } from './votes.ts';
 
-/** Any event, as far as these look. */
+/** The fields of an event that these rules read. */
 interface AnyEvent {
   readonly type: string;
   readonly from?: Address;
@@ -18,7 +18,7 @@ interface AnyEvent {
 type DecisionMessage = { readonly type: 'COMMIT' } | { readonly type: 'ABORT' };
 type Decided = { readonly record: 'commit' } | { readonly record: 'abort' };
 
-/** How every site decides: it forces the decision, then marks it, and answers inquiries. */
+/** Every site forces its decision, then marks it, and responds to inquiries. */
 function decisionActions<TContext extends MachineContext, TEvent extends AnyEvent>() {
   const step = emit<TContext, TEvent, undefined, TEvent, Effect<DecisionMessage, Decided>>;
   return {
@@ -41,7 +41,7 @@ export function participantActions<
   const step = emit<TContext, TEvent, undefined, TEvent, Effect<Vote, Prepared>>;
   return {
     ...decisionActions<TContext, TEvent>(),
-    /** Force before send: the vote promises what the record remembers. */
+    /** Persisted before the vote is sent, so that the promise survives a crash. */
     forcePrepared: step(write({ record: 'prepared' }, 'forced')),
     markVotedYes: step(mark('voted', { yes: true })),
     markVotedNo: step(mark('voted', { yes: false })),
@@ -79,7 +79,7 @@ export function coordinatorActions<
   };
 }
 
-/** What the machine was started with: the decision on its disk, `doubt`, `nothing`; or it is `fresh`. */
+/** The result of recovery: the decision on disk, `doubt` or `nothing`; `fresh` at the first start. */
 interface Restarted {
   readonly context: { readonly found: Decision | 'nothing' | 'doubt' | 'fresh' };
 }

@@ -16,7 +16,7 @@ export function participantNames(participants: number): readonly string[] {
   return Array.from({ length: participants }, (_, index) => `p${index + 1}`);
 }
 
-/** What the participant of that index, counted from 1, may answer when it is asked whether it can commit. */
+/** The possible votes of the participant with that index, counted from 1. */
 export function voteChoices(
   { participants, votes }: { readonly participants: number; readonly votes: string },
   index: number,

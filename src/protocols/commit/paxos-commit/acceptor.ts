@@ -16,22 +16,22 @@ export interface AcceptorInput {
   readonly participants: readonly Address[];
   /** The receivers of the votes of ballot 0: the first leader, or all participants. */
   readonly learners: readonly Address[];
-  /** Whether all instances share a 2b message and a forced record. */
+  /** Whether all instances share one 2b message and one forced record. */
   readonly bundled: boolean;
-  /** A leader on the same node that takes the initiator's vote for BEGIN_COMMIT. */
+  /** A leader on the same node, which treats the initiator's vote as BEGIN_COMMIT. */
   readonly beginsAt: readonly Address[];
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: { readonly maxBal: number } & Voted;
 }
 
 export interface AcceptorContext extends Omit<AcceptorInput, 'recovered'>, Voted {
-  /** The highest ballot that it has promised to or accepted in. */
+  /** The highest ballot that it has promised or accepted. */
   readonly maxBal: number;
 }
 
 type Event = Received<Message>;
 
-/** What it has voted for in that ballot once it accepts these values. */
+/** Its vote in that ballot after accepting these values. */
 const afterVote = (context: AcceptorContext, ballot: number, values: Values): Values =>
   ballot === context.maxVBal ? { ...context.values, ...values } : values;
 
@@ -47,7 +47,7 @@ export const acceptor = setup({
     isPromised: ({ context, event }) => ballotOf(event) === context.maxBal,
     /** Phase 2: nothing is accepted below a promise. */
     mayAccept: ({ context, event }) => ballotOf(event) >= context.maxBal,
-    /** A leader must hear that it is pre-empted; a participant will hear the decision. */
+    /** A pre-empted leader gets a NACK. A participant needs none, because it will receive the decision. */
     isOfLeader: ({ event }) => ballotOf(event) > 0,
     /** Enough for a decision: a vote for each instance, or one for aborted. */
     completesBundle: ({ context, event }) => {
@@ -64,7 +64,7 @@ export const acceptor = setup({
   },
   actions: {
     promise: assign({ maxBal: ({ event }) => ballotOf(event) }),
-    /** Force before 1b: the promise holds after a crash, and so does what it reports. */
+    /** Persisted before 1b, so that the promise and the reported vote survive a crash. */
     forcePromise: emit(({ context: { maxBal, maxVBal, values } }) =>
       write({ record: 'promised' as const, maxBal, maxVBal, values }, 'forced'),
     ),
@@ -76,7 +76,7 @@ export const acceptor = setup({
       maxVBal: ballotOf(event),
       values: afterVote(context, ballotOf(event), valuesOf(event)),
     })),
-    /** Force before 2b: what is chosen is what a quorum has on disk. */
+    /** Persisted before 2b: a value is chosen when a quorum has it on disk. */
     forceAccepted: emit(({ context: { maxBal, maxVBal, values } }) =>
       write({ record: 'accepted' as const, maxBal, maxVBal, values }, 'forced'),
     ),
@@ -87,7 +87,7 @@ export const acceptor = setup({
         values: context.bundled ? context.values : valuesOf(event),
       }),
     ),
-    /** The vote of the initiator, the first participant, says that the transaction is to be committed. */
+    /** The vote of the initiator (the first participant) starts the commit protocol. */
     announceBegin: emit(({ context, event }) =>
       send(event.from === context.participants[0] ? context.beginsAt : [], {
         type: 'BEGIN_COMMIT',

@@ -1,6 +1,6 @@
 /**
- * The rules of consensus that leaders and participants share (Lamport 1998; Gray and Lamport 2006): whose a
- * ballot is, what is chosen, and what may be proposed. Pure functions over what acceptors have said.
+ * The consensus rules that leaders and participants share (Lamport 1998; Gray and Lamport 2006): ballot ownership,
+ * chosen values and safe proposals. Pure functions over the acceptors' messages.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import type { Value, Values, Voted } from './messages.ts';
@@ -12,7 +12,7 @@ export interface Sites {
   readonly leaders: readonly Address[];
 }
 
-/** A majority of 2F + 1 acceptors: any two have one in common. */
+/** A majority of 2F + 1 acceptors; any two intersect. */
 export function quorumOf(acceptors: number): number {
   return Math.floor(acceptors / 2) + 1;
 }
@@ -23,7 +23,7 @@ export function nextBallot(index: number, leaders: number, above: number): numbe
   return above < first ? first : first + leaders * (Math.floor((above - first) / leaders) + 1);
 }
 
-/** Whose ballot that is, as an index; ballot 0 is the participants' own. */
+/** The index of the leader that owns the ballot. Ballot 0 belongs to the participants. */
 export function ownerOf(ballot: number, leaders: number): number {
   return (ballot - 1) % leaders;
 }

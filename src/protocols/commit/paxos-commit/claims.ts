@@ -6,7 +6,7 @@ import type { AnySystem } from '../../../model/system/system.ts';
 import type { Claim, CommitProtocol, FaultCell } from '../contract.ts';
 import { fasterPaxosCommit, paxosCommit } from './system.ts';
 
-/** Sizes that a check can exhaust; a leader has one ballot of its own. */
+/** Sizes that can be checked exhaustively, with one ballot per leader. */
 const sized = (participants: number, acceptorFailures: number, leaders: number) => ({
   participants,
   acceptorFailures,

@@ -1,6 +1,6 @@
 /**
- * A leader of Paxos Commit (Gray and Lamport 2006): it learns ballot 0, or decides what is stuck in a ballot of
- * its own. Its memory may be lost, apart from the ballots that it has used. Every rule is a named guard or action.
+ * A Paxos Commit leader (Gray and Lamport 2006). It learns the outcome of ballot 0, or finishes undecided instances in
+ * a ballot of its own. It persists only the ballots that it has used.
  */
 import { and, assign, emit, setup } from 'xstate';
 import {
@@ -15,24 +15,24 @@ import { isChosen, nextBallot, quorumOf, reported, type Sites } from './ballots.
 import type { LeaderRecord, Message, Values, Voted } from './messages.ts';
 
 export interface LeaderInput extends Sites {
-  /** Its place among the leaders. */
+  /** Its index among the leaders. */
   readonly index: number;
   /** Whether the acceptors send it the votes of ballot 0. */
   readonly learns: boolean;
-  /** No ballot is higher. */
+  /** The highest allowed ballot. */
   readonly ballots: number;
   /** The last ballot on its disk, after a crash; absent at the first start. */
   readonly recovered?: number;
 }
 
 export interface LeaderContext extends Omit<LeaderInput, 'recovered'> {
-  /** The ballot that it works in, or has worked in last; 0 is that of the participants. */
+  /** Its current or last ballot; ballot 0 belongs to the participants. */
   readonly ballot: number;
   /** The highest ballot of another leader that it has heard of. */
   readonly seen: number;
-  /** Phase 1: what has been promised to this ballot. */
+  /** Phase 1: the promises for this ballot. */
   readonly promises: Readonly<Record<Address, Voted>>;
-  /** Phase 2: what it proposes, the same as often as it is sent. */
+  /** Phase 2: its proposals, which are the same in every retransmission. */
   readonly values: Values;
   /** What has been accepted in this ballot. */
   readonly accepted: Readonly<Record<Address, Values>>;
@@ -56,11 +56,11 @@ export const leader = setup({
     emitted: {} as Effect<Message, LeaderRecord>,
   },
   guards: {
-    /** It has begun no ballot, in this life or an earlier one. */
+    /** It has never started a ballot, even before a crash. */
     isFresh: ({ context }) => context.ballot === 0,
     learnsBallotZero: ({ context }) => context.learns,
     mayBegin: ({ context }) => successor(context) <= context.ballots,
-    /** Votes and promises of other ballots say nothing about this one. */
+    /** Votes and promises of other ballots are ignored. */
     isCurrent: ({ context, event }) => 'ballot' in event && event.ballot === context.ballot,
     isPreempted: ({ context, event }) => event.type === 'NACK' && event.maxBal > context.ballot,
     hasPromises: ({ context }) =>
@@ -81,7 +81,7 @@ export const leader = setup({
       values: {},
       accepted: {},
     }),
-    /** Force before 1a: after a crash it takes a ballot that it has not used. */
+    /** Persisted before 1a, so that no ballot is reused after a crash. */
     forceBallot: emit(({ context }) =>
       write({ record: 'ballot' as const, ballot: context.ballot }, 'forced'),
     ),
@@ -151,7 +151,7 @@ export const leader = setup({
   }),
   initial: 'idle',
   states: {
-    /** It has no ballot to work on: no participant has asked, or another leader has a higher ballot. */
+    /** No ballot in progress: no participant has sent an inquiry, or another leader has a higher ballot. */
     idle: {
       on: {
         BEGIN_COMMIT: [
@@ -169,7 +169,7 @@ export const leader = setup({
         },
       },
     },
-    /** Ballot 0: the votes come from the participants by way of the acceptors. */
+    /** Ballot 0: the participants' votes arrive through the acceptors. */
     collecting: {
       always: [
         {

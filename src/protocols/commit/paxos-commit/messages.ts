@@ -1,10 +1,10 @@
-/** Messages and log records of Paxos Commit. One transaction a system, so none carries its id. */
+/** The messages and log records of Paxos Commit. A system runs one transaction, so they carry no transaction id. */
 import type { Address } from '../../../model/machine/effects.ts';
 
 /** What an instance of consensus decides about its participant. */
 export type Value = 'prepared' | 'aborted';
 
-/** Values by instance, and an instance by its participant; one that is left out has none. */
+/** Values by instance, which is identified by its participant. */
 export type Values = Readonly<Record<Address, Value>>;
 
 /** What an acceptor last voted for: values of one ballot, which is `nothing` before the first vote. */
@@ -21,7 +21,10 @@ export type Message =
   | { readonly type: 'BEGIN_COMMIT' }
   /** The first leader to the other participants: vote. */
   | { readonly type: 'PREPARE' }
-  /** Ballot 0: a participant's vote, straight to the acceptors. Above: a leader's, for all instances. */
+  /**
+   * In ballot 0, a participant's vote, sent directly to the acceptors. In later ballots, a leader's proposal for all
+   * instances.
+   */
   | { readonly type: 'PHASE_2A'; readonly ballot: number; readonly values: Values }
   /** Acceptor to the learners of the ballot: these values are accepted. */
   | { readonly type: 'PHASE_2B'; readonly ballot: number; readonly values: Values }
@@ -34,7 +37,7 @@ export type Message =
   /** The decision, from a leader. */
   | { readonly type: 'COMMIT' }
   | { readonly type: 'ABORT' }
-  /** A participant in doubt to a leader: perhaps no leader works on the decision. */
+  /** From a participant in doubt to a leader, in case no leader is working on the decision. */
   | { readonly type: 'INQUIRE' };
 
 /** `prepared` is forced before the vote; the decision needs no force, since the acceptors know it. */
@@ -43,7 +46,7 @@ export type ParticipantRecord =
   | { readonly record: 'commit' }
   | { readonly record: 'abort' };
 
-/** Forced before 1b and before 2b; either says all that an acceptor must remember. */
+/** Forced before 1b and before 2b. Each record holds the acceptor's whole state. */
 export type AcceptorRecord = {
   readonly record: 'promised' | 'accepted';
   readonly maxBal: number;

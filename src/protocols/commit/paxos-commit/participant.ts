@@ -1,7 +1,6 @@
 /**
- * A participant of Paxos Commit, the paper's resource manager: it proposes in ballot 0 of its own instance of
- * consensus, and then does as the instances have decided (Gray and Lamport 2006). Every rule is a named guard
- * or action.
+ * A Paxos Commit participant, the resource manager of Gray and Lamport (2006). It proposes in ballot 0 of its own
+ * consensus instance, and then follows the outcome of all instances.
  */
 import { assign, emit, not, setup } from 'xstate';
 import {
@@ -17,30 +16,30 @@ import type { Message, ParticipantRecord, Value, Values } from './messages.ts';
 
 export interface ParticipantInput extends Sites {
   readonly self: Address;
-  /** The first vote to the first leader's node says that the transaction begins. */
+  /** Whether its vote to the first leader's node also starts the transaction. */
   readonly beginsByVote: boolean;
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: 'prepared' | 'commit' | 'abort' | 'nothing';
 }
 
 export interface ParticipantContext extends Omit<ParticipantInput, 'recovered'> {
   /** Whether it has proposed prepared: a ballot has one value for each instance. */
   readonly hasPromised: boolean;
-  /** The leader whose turn it is to be asked. */
+  /** The leader that it sends its next inquiry to. */
   readonly turn: number;
-  /** Where participants learn ballot 0 by themselves: what has been accepted in it. */
+  /** If participants learn ballot 0 directly: the values accepted in it. */
   readonly accepted: Readonly<Record<Address, Values>>;
   readonly recovered: 'prepared' | 'commit' | 'abort' | 'nothing' | 'fresh';
 }
 
-/** CAN_COMMIT and CANNOT_COMMIT are the answer of the participant's own resources: a choice. */
+/** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
   | Received<Message>
   | { readonly type: 'BEGIN' }
   | { readonly type: 'CAN_COMMIT' }
   | { readonly type: 'CANNOT_COMMIT' };
 
-/** Ballot 0 straight from the participant. Where nothing fails F + 1 acceptors are enough. */
+/** The participant sends ballot 0 directly. Without failures, F + 1 acceptors are enough. */
 const vote = ({ self, acceptors }: ParticipantContext, value: Value) =>
   send(acceptors.slice(0, quorumOf(acceptors.length)), {
     type: 'PHASE_2A' as const,
@@ -79,7 +78,7 @@ export const participant = setup({
   },
   actions: {
     beginCommit: emit(({ context }) => send(context.leaders.slice(0, 1), { type: 'BEGIN_COMMIT' })),
-    /** Force before send: the vote promises what the record remembers. */
+    /** Persisted before the vote is sent, so that the promise survives a crash. */
     forcePrepared: emit(write({ record: 'prepared' as const }, 'forced')),
     notePromise: assign({ hasPromised: true }),
     markVotedYes: emit(mark('voted', { yes: true })),
@@ -88,7 +87,7 @@ export const participant = setup({
     markCertain: emit(mark('certain')),
     proposePrepared: emit(({ context }) => vote(context, 'prepared')),
     proposeAborted: emit(({ context }) => vote(context, 'aborted')),
-    /** A time-out only makes some leader work, each in its turn. */
+    /** A timeout only triggers an inquiry, to each leader in turn. */
     inquire: emit(({ context }) =>
       send(context.leaders[context.turn] as Address, { type: 'INQUIRE' }),
     ),
@@ -103,7 +102,7 @@ export const participant = setup({
           : context.accepted,
     }),
     forget: assign({ accepted: {}, turn: 0 }),
-    /** Not forced: a participant that loses the decision in a crash asks, and the acceptors know it. */
+    /** Not forced: after a crash the participant inquires again, and the acceptors have the decision. */
     writeCommit: emit(write({ record: 'commit' as const }, 'unforced')),
     writeAbort: emit(write({ record: 'abort' as const }, 'unforced')),
     markCommit: emit(mark('decided', { decision: 'commit' })),
@@ -151,7 +150,7 @@ export const participant = setup({
         PREPARE: 'voting',
         ABORT: { target: 'aborted', actions: 'markAbort' },
       },
-      /** Before voting it may abort alone. */
+      /** Before it votes, it may abort unilaterally. */
       after: { patience: { target: 'aborted', actions: 'markAbort' } },
     },
     voting: {
@@ -197,7 +196,7 @@ export const participant = setup({
           actions: ['forget', 'markCertain', 'writeAbort', 'markAbort'],
         },
         PHASE_2B: { guard: 'isBallotZero', actions: 'noteAccepted' },
-        /** The vote was lost, or this is a copy: say it again. */
+        /** The vote was lost or this is a duplicate, so it votes again. */
         PREPARE: { actions: 'proposePrepared' },
       },
       after: {
@@ -219,13 +218,13 @@ export const participant = setup({
         { target: 'aborted' },
       ],
     },
-    /** What is decided is never changed. */
+    /** A decision is final. */
     committed: {},
     aborted: {
       on: {
-        /** The client comes after the crash that ended the transaction. */
+        /** The client's request arrives after a crash has already aborted the transaction. */
         BEGIN: { actions: 'returnAbort' },
-        /** A request that arrives later gets no; a participant that has proposed prepared proposes nothing else. */
+        /** A late request gets a no vote, unless the participant has already proposed prepared. */
         PREPARE: { guard: not('hasPromised'), actions: 'proposeAborted' },
       },
     },

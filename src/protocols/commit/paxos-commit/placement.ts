@@ -1,15 +1,15 @@
 /**
- * Which processes share a node, by the three ways in which Gray and Lamport (2006) and their readers count
- * messages: sends within a node are none.
+ * Which processes share a node, in the three placements under which Gray and Lamport (2006) and later authors count
+ * messages. Sends within a node are not counted.
  */
 import type { Address, NodeId } from '../../../model/machine/effects.ts';
 import { defineNode, type Node, type Process } from '../../../model/machine/process.ts';
 import type { Sites } from './ballots.ts';
 
 /**
- * `apart`: a node a process. `leader-is-acceptor`: a leader shares the node of an acceptor, and the initiator's
- * vote to the first of them begins the transaction; it is what the paper counts without co-location.
- * `co-located`: acceptors and leaders are on the nodes of participants, the first leader on the initiator's.
+ * `apart`: one process per node. `leader-is-acceptor`: each leader shares an acceptor's node, and the initiator's vote
+ * to the first starts the transaction; this is the paper's count without co-location. `co-located`: acceptors and
+ * leaders run on the participants' nodes, the first leader on the initiator's.
  */
 export const placements = ['apart', 'leader-is-acceptor', 'co-located'] as const;
 export type Placement = (typeof placements)[number];
@@ -47,7 +47,7 @@ function places(placement: Placement, { participants, acceptors, leaders }: Coun
   ];
 }
 
-/** The addresses of all: that of the node where a process is alone on it. */
+/** The address of each process, which is its node's if it is alone there. */
 export function sitesOf(placement: Placement, counts: Counts): Sites {
   const all = places(placement, counts);
   const shared = ({ node }: Place): boolean => all.filter((one) => one.node === node).length > 1;
@@ -62,7 +62,7 @@ export function sitesOf(placement: Placement, counts: Counts): Sites {
   };
 }
 
-/** The nodes with their processes, made for each role by its place in the order, from 0 on. */
+/** The nodes with their processes. Each role's factory gets the process's index, from 0. */
 export function hosted(
   placement: Placement,
   counts: Counts,

@@ -1,6 +1,6 @@
 /**
- * The properties of Paxos Commit beside those of all atomic commitment, and when its runs may end waiting: when no
- * leader that the participants reach can reach a majority of the acceptors.
+ * The properties specific to Paxos Commit, and when a run is legitimately blocked: no leader that the participants
+ * reach can reach a majority of the acceptors.
  */
 import { type Address, nodeOfAddress } from '../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../model/system/property.ts';
@@ -77,7 +77,7 @@ function isReportedByAll(view: CommitView, instance: Address, value: Value): boo
     const voted = last?.values[instance];
     return { ballot: voted === undefined ? nothing : (last?.maxVBal ?? nothing), voted };
   });
-  // A majority misses it when none of its members is above one that has voted otherwise.
+  // A majority misses the value if none of its members has voted for it in a higher ballot than a conflicting vote.
   return votes.every(
     ({ ballot, voted }) =>
       voted === value ||
@@ -123,7 +123,9 @@ export const termination = alwaysPossible<CommitView>(
   },
 );
 
-/** As of every commit protocol: one that has an acceptor and a leader too few blocks, as two-phase commit does. */
+/**
+ * The same property as for every commit protocol. With too few acceptors or leaders it blocks like two-phase commit.
+ */
 export const nonBlocking = alwaysPossible<CommitView>(
   'non-blocking',
   (view) => everyoneUpDecided(view) || outOfBallots(view, ({ up }) => up),
@@ -154,7 +156,7 @@ export const progress = alwaysPossible<CommitView>(
   },
 );
 
-/** Every participant that is up has decided or was never asked; leaders may still be at work. */
+/** Every live participant has decided or was never asked to vote. Leaders may still be active. */
 export function settled(view: CommitView): boolean {
   return participants(view).every((one) => !one.up || one.in('idle') || hasDecided(one));
 }
@@ -167,7 +169,7 @@ function hasNoBallotLeft({ parameters }: CommitView, leader: ProcessView): boole
   return nextBallot(index, all.length, Math.max(ballot, seen)) > ballots;
 }
 
-/** Why participants may rightly wait: no leader that they reach can get a majority of promises. */
+/** Why participants are blocked: no leader that they reach can get a majority of promises. */
 export function blocked(view: CommitView): string | undefined {
   const waiting = participants(view).filter(
     (process) => process.up && !process.in('idle') && !hasDecided(process),

@@ -2,9 +2,9 @@
 import { constant, uniform } from '../../../model/data/distribution.ts';
 import type { Scenario } from '../../../model/situation/scenario.ts';
 
-/** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
+/** Fixed delays keep traces readable: 10 ms per message, 5 ms per forced write. */
 const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 5000 } as const;
-/** A node a process, so that faults strike one role at a time. */
+/** One process per node, so that a fault affects one role at a time. */
 const allYes = { votes: 'yes', placement: 'apart' } as const;
 const anyVote = { placement: 'apart' } as const;
 

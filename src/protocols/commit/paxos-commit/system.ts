@@ -130,7 +130,7 @@ export const paxosCommit = defineSystem({
   scenarios,
 });
 
-/** Acceptors send 2b of ballot 0 to the participants, which learn the decision a delay earlier. */
+/** Acceptors send the 2b of ballot 0 to the participants, which saves one message delay. */
 export const fasterPaxosCommit = variant(paxosCommit, 'faster', {
   description: 'Faster Paxos Commit: acceptors tell the participants, a delay earlier.',
   parameters: { learners: 'participants' },

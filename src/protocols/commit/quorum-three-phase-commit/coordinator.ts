@@ -1,7 +1,6 @@
 /**
- * The first coordinator of quorum three-phase commit (Skeen 1982). Every rule is a named guard or action. It
- * decides to commit only when a commit quorum has the pre-commit on disk; what time-outs say it never takes for
- * the truth.
+ * The first coordinator of quorum three-phase commit (Skeen 1982). It commits only when a commit quorum has the
+ * pre-commit on disk, and never treats a timeout as proof of a crash.
  */
 import { and, assign, emit, setup } from 'xstate';
 import {
@@ -16,7 +15,7 @@ import { including, senderOf, type VoteCount } from '../votes.ts';
 import type { CoordinatorRecord, Message } from './messages.ts';
 import { firstEpoch, type Quorums, type Sites, weightOf } from './quorums.ts';
 
-/** What the log says after a crash. */
+/** The state recovered from the log after a crash. */
 export type RecoveredState = 'pre-commit' | 'commit' | 'abort' | 'nothing';
 
 export interface CoordinatorInput extends Sites, Quorums {
@@ -42,11 +41,11 @@ export const coordinator = setup({
   guards: {
     ...coordinatorGuards,
     isOfThisEpoch: ({ event }) => event.type === 'ACK' && event.epoch === firstEpoch,
-    /** Pre-committed participants weigh V_C: no abort quorum can come together any more. */
+    /** The pre-committed participants have weight V_C, so no abort quorum can form any more. */
     commitQuorumAcknowledged: ({ context }) =>
       weightOf(context, context.acknowledged) >= context.commitQuorum,
     foundCommit: ({ context }) => context.recovered === 'commit',
-    /** All voted yes, and some may have committed: it goes on where it was. */
+    /** All voted yes and some may have committed, so it resumes the pre-commit phase. */
     foundPreCommit: ({ context }) => context.recovered === 'pre-commit',
     foundAbort: ({ context }) => context.recovered === 'abort',
     /** It has sent no PRE_COMMIT and never will, so no participant can commit: it aborts. */
@@ -60,7 +59,7 @@ export const coordinator = setup({
     countNo: assign({
       no: ({ context, event }) => including(context.no, senderOf(event), context.participants),
     }),
-    /** Force before send: a coordinator that comes back without it knows that it has sent none. */
+    /** Persisted before PRE_COMMIT is sent, so a coordinator that recovers without this record has sent none. */
     forcePreCommit: emit(write({ record: 'pre-commit' as const }, 'forced')),
     sendPreCommit: emit(({ context }) =>
       send(
@@ -68,7 +67,7 @@ export const coordinator = setup({
         { type: 'PRE_COMMIT', epoch: firstEpoch },
       ),
     ),
-    /** A participant that has acknowledged may have obeyed an elected coordinator since, unknown to this site. */
+    /** A participant that has acknowledged may since have followed an elected coordinator. */
     inquireOfAcknowledged: emit(({ context }) => send(context.acknowledged, { type: 'INQUIRE' })),
     countAcknowledgement: assign({
       acknowledged: ({ context, event }) =>
@@ -119,7 +118,7 @@ export const coordinator = setup({
           { guard: and(['isFirstVote', 'isYes']), actions: 'countYes' },
           { guard: 'isFirstVote', actions: 'countNo' },
         ],
-        /** Participants that took it for dead have ended the transaction among themselves. */
+        /** Participants that suspected it have terminated the transaction without it. */
         ABORT: { target: 'aborted', actions: ['forceAbort', 'markAbort', 'returnAbort'] },
       },
       /** No participant is pre-committed yet, so a premature time-out is safe. */
@@ -130,7 +129,7 @@ export const coordinator = setup({
         },
       },
     },
-    /** No time-out ends this: silent participants may obey another coordinator, which will send the decision. */
+    /** No timeout ends this state: silent participants may follow another coordinator, which will send the decision. */
     preCommitting: {
       initial: 'sending',
       always: {
@@ -157,7 +156,7 @@ export const coordinator = setup({
     },
     aborted: {
       on: {
-        /** The client comes after the crash that ended the transaction. */
+        /** The client's request arrives after a crash has already aborted the transaction. */
         BEGIN: { actions: 'returnAbort' },
         VOTE: { guard: 'isYes', actions: 'tellAbort' },
         INQUIRE: { actions: 'tellAbort' },

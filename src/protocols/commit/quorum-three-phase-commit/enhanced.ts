@@ -1,9 +1,9 @@
 /**
- * E3PC, the enhanced three-phase commit of Keidar and Dolev (PODS 1995, JCSS 1998): a majority that is connected
- * always decides, after any earlier failures, at no extra message or delay. It differs from the quorum variant
- * in four guards: which rule an elected coordinator applies, and that a participant may change from pre-commit to
- * pre-abort and back if a later coordinator asks. What is compared, the epoch of each participant's last move, is
- * on its disk (last attempt), and so is the highest epoch that it obeys (last elected).
+ * E3PC, the enhanced three-phase commit of Keidar and Dolev (PODS 1995, JCSS 1998). A connected majority always
+ * decides, whatever failed before, at no extra cost in messages or delays. It differs from quorum three-phase commit in
+ * four guards: the decision rule of an elected coordinator, and that a later coordinator may move a participant between
+ * pre-commit and pre-abort. Each participant persists the epoch of its last move (Last_Attempt) and the highest epoch
+ * that it follows (Last_Elected).
  */
 import { defineSystem } from '../../../model/system/system.ts';
 import {
@@ -26,11 +26,11 @@ import { scenarios } from './scenarios.ts';
 
 export const enhancedParticipant = participant.provide({
   guards: {
-    /** A majority has answered, and of its latest attempt some are pre-committed. */
+    /** A majority has responded, and some of those with the latest attempt are pre-committed. */
     commitRuleHolds: ({ context }) => enhancedRules.commits(context.reports, context),
-    /** A majority has answered, and of its latest attempt none is pre-committed. */
+    /** A majority has responded, and none of those with the latest attempt is pre-committed. */
     abortRuleHolds: ({ context }) => enhancedRules.aborts(context.reports, context),
-    /** A later attempt saw a majority, so that no earlier one decides any more. */
+    /** A later attempt reached a majority, so no earlier one can decide any more. */
     mayPreCommit: () => true,
     mayPreAbort: () => true,
   },

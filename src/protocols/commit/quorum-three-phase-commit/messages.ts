@@ -1,9 +1,9 @@
 /**
- * Messages and log records of quorum three-phase commit and of E3PC. One transaction a system, so none carries
- * its id; messages to and from an elected coordinator carry its epoch, by which stale copies are recognised.
+ * The messages and log records of quorum three-phase commit and E3PC. A system runs one transaction, so they carry no
+ * transaction id. Messages to and from an elected coordinator carry its epoch, which identifies stale ones.
  */
 
-/** Where a participant that has voted yes stands; each is on its disk (Skeen's states w, pc and pa). */
+/** The durable state of a participant that has voted yes (Skeen's states w, pc and pa). */
 export type Standing = 'waiting' | 'pre-committed' | 'pre-aborted';
 
 /** A participant's report to an elected coordinator. A participant that has not voted aborts before it reports. */
@@ -22,14 +22,14 @@ export type Message =
   | { readonly type: 'PRE_COMMIT'; readonly epoch: number }
   /** An elected coordinator to participant: be ready to abort. */
   | { readonly type: 'PRE_ABORT'; readonly epoch: number }
-  /** Participant to the coordinator of that epoch: the move is on my disk. */
+  /** Acknowledges that the pre-commit or pre-abort is durable. */
   | { readonly type: 'ACK'; readonly epoch: number; readonly standing: Standing }
-  /** The decision, from a coordinator, or from a site that was asked. */
+  /** The decision, from a coordinator or in response to an inquiry. */
   | { readonly type: 'COMMIT' }
   | { readonly type: 'ABORT' }
-  /** An elected coordinator to the participants: where do you stand? */
+  /** An elected coordinator's request for the participants' states. */
   | { readonly type: 'STATE_REQUEST'; readonly epoch: number }
-  /** The answer, to the coordinator of that epoch. */
+  /** The response, to the coordinator of that epoch. */
   | ({ readonly type: 'STATE'; readonly epoch: number } & Report)
   /** A participant in doubt to a coordinator that may know the decision. */
   | { readonly type: 'INQUIRE' };
@@ -43,9 +43,9 @@ export type CoordinatorRecord =
 /** Records of a participant. */
 export type ParticipantRecord =
   | { readonly record: 'prepared' }
-  /** It takes part in that election and obeys no lower epoch any more (E3PC's last elected). */
+  /** It has joined that election, and rejects lower epochs from now on (E3PC's Last_Elected). */
   | { readonly record: 'elected'; readonly epoch: number }
-  /** It has moved, at the word of the coordinator of that epoch. */
+  /** It has moved to that state, as the coordinator of that epoch requested. */
   | { readonly record: 'pre-commit'; readonly epoch: number }
   | { readonly record: 'pre-abort'; readonly epoch: number }
   | { readonly record: 'commit' }

@@ -9,7 +9,7 @@ import type { participant } from './participant.ts';
 import type { InDoubtState, ParticipantInput, Recovered } from './participant-rules.ts';
 import { firstEpoch, leaderOf, type Quorums, roundOf, type Sites } from './quorums.ts';
 
-/** The parameters that both have. */
+/** The parameters of both protocols. */
 export const parameters = {
   ...votingParameters,
   weights: {
@@ -28,7 +28,7 @@ export const parameters = {
   ),
 } as const;
 
-/** What a participant finds on its disk. */
+/** Recovers a participant's state from its disk. */
 function found(records: readonly ParticipantRecord[]): Recovered {
   const last = records.at(-1);
   if (last?.record === 'commit' || last?.record === 'abort') return { found: last.record };
@@ -48,10 +48,10 @@ const lastOf = (records: readonly CoordinatorRecord[]): RecoveredState =>
   records.at(-1)?.record ?? 'nothing';
 
 /**
- * The time until the participant of that index stands for election. It grows with the index, so that not all stand
- * at once, and doubles after each round of elections. Otherwise a coordinator with a slow disk or link would be
- * replaced again and again before it can decide. The bound of delays is unknown, but in the end the time-outs
- * exceed it (Dwork, Lynch and Stockmeyer 1988; Chandra and Toueg 1996).
+ * The election timeout of the participant with that index. It grows with the index, so that candidates do not collide,
+ * and doubles after each round of elections. Otherwise a coordinator with a slow disk or link would be replaced again
+ * and again before it could decide. Under partial synchrony the timeouts eventually exceed the unknown bound on delays
+ * (Dwork, Lynch and Stockmeyer 1988; Chandra and Toueg 1996).
  */
 function suspicionOf(sites: Sites, index: number, timeouts: string): Delay<typeof participant> {
   const atFirst = 200 + 100 * index;
@@ -60,10 +60,10 @@ function suspicionOf(sites: Sites, index: number, timeouts: string): Delay<typeo
     constant(atFirst * 2 ** Math.min(roundOf(sites, epoch), maxDoublings));
 }
 
-/** A thousand times as long is minutes; a number of milliseconds without a bound would overflow. */
+/** Caps the back-off at about a thousand times, which is minutes; without a cap it would overflow. */
 const maxDoublings = 10;
 
-/** The nodes, with the participants' machine of the one or of the other. */
+/** The nodes, with the participant machine of either protocol. */
 export function nodesOf(
   {
     participants,

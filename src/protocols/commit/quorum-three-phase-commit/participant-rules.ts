@@ -1,6 +1,6 @@
 /**
- * What a participant of quorum three-phase commit knows, and its rules by name (Skeen 1982); E3PC replaces four of
- * the guards. Which of them applies when is said in participant.ts.
+ * The context, guards and actions of a quorum three-phase commit participant (Skeen 1982). E3PC replaces four of the
+ * guards. The statechart is in participant.ts.
  */
 import { assign, emit, setup } from 'xstate';
 import {
@@ -24,7 +24,7 @@ import {
 } from './quorums.ts';
 import { quorumRules, type Reports } from './rules.ts';
 
-/** What a participant in doubt knows of itself, all of it on its disk. */
+/** The durable state of a participant in doubt. */
 export interface InDoubtState {
   readonly standing: Standing;
   /** The epoch of its last move to pre-commit or pre-abort; 0: never. */
@@ -33,14 +33,14 @@ export interface InDoubtState {
   readonly epoch: number;
 }
 
-/** What the log says after a crash. */
+/** The state recovered from the log after a crash. */
 export type Recovered =
   | { readonly found: Decision | 'nothing' }
   | ({ readonly found: 'doubt' } & InDoubtState);
 
 export interface ParticipantInput extends Sites, Quorums {
   readonly self: Address;
-  /** The epochs after the first; under asynchronous timing nothing else bounds them. */
+  /** The number of epochs after the first: a bound that makes asynchronous checks finite. */
   readonly elections: number;
   /** Absent at the first start. */
   readonly recovered?: Recovered;
@@ -49,14 +49,14 @@ export interface ParticipantInput extends Sites, Quorums {
 export interface ParticipantContext extends Sites, Quorums, InDoubtState {
   readonly self: Address;
   readonly elections: number;
-  /** As elected coordinator: what has been reported, its own standing included. */
+  /** As elected coordinator: the reported states, including its own. */
   readonly reports: Reports;
-  /** As elected coordinator: the participants that have made the move that it asked for. */
+  /** As elected coordinator: the participants that have acknowledged the pre-commit or pre-abort. */
   readonly acknowledged: readonly Address[];
   readonly found: Recovered['found'] | 'fresh';
 }
 
-/** CAN_COMMIT and CANNOT_COMMIT are the answer of the participant's own resources: a choice. */
+/** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
   | Received<Message>
   | { readonly type: 'CAN_COMMIT' }
@@ -82,7 +82,7 @@ export const participantRules = setup({
   },
   guards: {
     ...participantGuards,
-    /** From an election on, what comes from lower epochs is refused. */
+    /** After an election, messages of lower epochs are rejected. */
     isCurrent: ({ context, event }) => 'epoch' in event && event.epoch >= context.epoch,
     isLater: ({ context, event }) => 'epoch' in event && event.epoch > context.epoch,
     isOfThisEpoch: ({ context, event }) => 'epoch' in event && event.epoch === context.epoch,
@@ -94,14 +94,14 @@ export const participantRules = setup({
     someCommitted: ({ context }) => reported(context, 'committed'),
     /** A participant that has aborted never voted yes, or knows that the decision is abort. */
     someAborted: ({ context }) => reported(context, 'aborted'),
-    /** At least one participant is pre-committed, and with the waiting ones they weigh V_C. */
+    /** At least one participant is pre-committed, and together with the waiting ones they have weight V_C. */
     commitRuleHolds: ({ context }) => quorumRules.commits(context.reports, context),
-    /** The pre-aborted and the waiting weigh V_A. */
+    /** The pre-aborted and waiting participants have weight V_A. */
     abortRuleHolds: ({ context }) => quorumRules.aborts(context.reports, context),
-    /** A promise to one quorum is never taken back for the other. */
+    /** A pre-aborted participant never becomes pre-committed, nor the reverse. */
     mayPreCommit: ({ context }) => context.standing !== 'pre-aborted',
     mayPreAbort: ({ context }) => context.standing !== 'pre-committed',
-    /** The move that is asked for is on the disk already. */
+    /** The requested state is already durable. */
     hasMoved: ({ context, event }) => 'epoch' in event && event.epoch === context.attempt,
     acknowledgesPreCommit: ({ event }) =>
       event.type === 'ACK' && event.standing === 'pre-committed',
@@ -113,15 +113,18 @@ export const participantRules = setup({
   },
   actions: {
     ...participantActions<ParticipantContext, Event>(),
-    /** The elections that a check allows are used up: the leader may be down, so others are asked. */
+    /** A check's bound on elections is reached. The leader may be down, so it inquires of all sites. */
     inquireOfEverybody: emit(({ context }) => send(otherSites(context), { type: 'INQUIRE' })),
-    /** It has no standing, and takes no part in elections, but may know the decision. */
+    /** The first coordinator takes no part in elections, but may know the decision. */
     inquireOfCoordinator: emit(({ context }) => send(context.coordinator, { type: 'INQUIRE' })),
     electSelf: assign({
       epoch: ({ context }) => nextEpochOf(context, context.self, context.epoch),
     }),
     join: assign({ epoch: ({ context, event }) => epochOf(event, context) }),
-    /** Before it asks or answers: no epoch is ever led twice differently, nor left for a lower one. */
+    /**
+     * Persisted before any request or response, so that after a crash it never reuses an epoch or returns to a lower
+     * one.
+     */
     forceElected: emit(({ context }) =>
       write({ record: 'elected' as const, epoch: context.epoch }, 'forced'),
     ),
@@ -163,7 +166,7 @@ export const participantRules = setup({
     sendPreAbort: emit(({ context }) =>
       send(unacknowledged(context), { type: 'PRE_ABORT', epoch: context.epoch }),
     ),
-    /** A participant that has acknowledged may have obeyed a later coordinator since, unknown to this site. */
+    /** A participant that has acknowledged may since have followed a later coordinator. */
     inquireOfAcknowledged: emit(({ context }) =>
       send(
         peers(context).filter((one) => context.acknowledged.includes(one)),
@@ -205,7 +208,7 @@ function eventEpoch(event: Event): number {
   return 'epoch' in event ? event.epoch : 0;
 }
 
-/** The epoch in which something is asked; a coordinator that moves itself does so in its own. */
+/** The epoch of a request; a coordinator's own move uses its own epoch. */
 function epochOf(event: Event, { epoch }: ParticipantContext): number {
   return 'epoch' in event ? event.epoch : epoch;
 }

@@ -1,6 +1,6 @@
 /**
- * A participant of quorum three-phase commit, which may be elected coordinator again and again (Skeen 1982).
- * Every rule is a guard or action of that name in participant-rules.ts.
+ * The statechart of a quorum three-phase commit participant, which can be elected coordinator repeatedly (Skeen 1982).
+ * Its guards and actions are in participant-rules.ts.
  */
 import { and } from 'xstate';
 import { participantRules } from './participant-rules.ts';
@@ -21,7 +21,7 @@ export const participant = participantRules.createMachine({
   states: {
     starting: {
       always: [
-        /** An election of its own goes on: what it has asked for in that epoch is on its disk. */
+        /** It resumes its own epoch: what it requested in it is on its disk. */
         {
           guard: and(['foundDoubt', 'leads']),
           target: 'inDoubt.collecting',
@@ -33,7 +33,7 @@ export const participant = participantRules.createMachine({
         { target: 'working' },
       ],
     },
-    /** A participant that has not voted may abort alone; it does so when another site asks for its state. */
+    /** A participant that has not voted may abort unilaterally, and does so when another site requests its state. */
     working: {
       on: {
         PREPARE: 'voting',
@@ -58,14 +58,17 @@ export const participant = participantRules.createMachine({
       on: {
         COMMIT: { target: 'committed', actions: ['markCertain', 'forceCommit', 'markCommit'] },
         ABORT: { target: 'aborted', actions: ['markCertain', 'forceAbort', 'markAbort'] },
-        /** A site obeys the coordinator of a later epoch, also if it leads an earlier one itself. */
+        /** A site follows the coordinator of a later epoch, even if it leads an earlier one. */
         STATE_REQUEST: [
           {
             guard: 'isLater',
             target: '.following',
             actions: ['join', 'forceElected', 'forgetElection', 'reportState'],
           },
-          /** A coordinator that asks again may be deaf to this site, so its suspicion goes on. */
+          /**
+           * A coordinator that repeats its request may be unable to hear this site, so the suspicion timer keeps
+           * running.
+           */
           { guard: 'isOfThisEpoch', actions: 'reportState' },
         ],
         PRE_COMMIT: [
@@ -92,7 +95,7 @@ export const participant = participantRules.createMachine({
         ],
       },
       states: {
-        /** A time-out ends in an election, never in a guess; that it may be wrong costs time alone. */
+        /** A timeout starts an election and never decides, so a false suspicion only costs time. */
         following: {
           after: {
             suspicion: [
@@ -129,7 +132,7 @@ export const participant = participantRules.createMachine({
             },
           },
         },
-        /** Where no rule holds it is blocked, and asks again: others may come back, or have decided. */
+        /** If no decision rule applies it is blocked and retries: other sites may recover, or may have decided. */
         judging: {
           initial: 'asking',
           always: [
@@ -143,7 +146,7 @@ export const participant = participantRules.createMachine({
               target: '#participant.aborted',
               actions: ['markCertain', 'forceAbort', 'markAbort', 'sendAbort'],
             },
-            /** It moves itself before it asks others to: an epoch that it leads again asks for the same. */
+            /** It persists its own move first, so that after a crash it requests the same in this epoch. */
             {
               guard: and(['commitRuleHolds', 'mayPreCommit']),
               target: 'preCommitting',
@@ -234,7 +237,7 @@ export const participant = participantRules.createMachine({
     },
     aborted: {
       on: {
-        /** A request that arrives later gets no; it never re-opens the transaction. */
+        /** A late request gets a no vote; it never reopens the transaction. */
         PREPARE: { actions: 'voteNo' },
         INQUIRE: { actions: 'tellAbort' },
         PRE_COMMIT: { actions: 'tellAbort' },

@@ -1,6 +1,6 @@
 /**
- * The properties of quorum three-phase commit and E3PC beside those of all atomic commitment, and when their runs
- * may end waiting: when the connected participants are no quorum, or their states are such that no rule decides.
+ * The properties specific to quorum three-phase commit and E3PC, and when a run is legitimately blocked: the connected
+ * participants are not a quorum, or no decision rule applies to their states.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../model/system/property.ts';
@@ -12,7 +12,7 @@ import type { Reports, Rules } from './rules.ts';
 
 type Participant = LiveProcess<typeof participant>;
 
-/** For each participant that is up: it and whom it reaches, where all of these reach one another. */
+/** The connected components of live participants in which all members reach one another. */
 function components(view: CommitView): readonly (readonly Participant[])[] {
   const up = participants(view).filter((one): one is Participant => one.up);
   return up
@@ -25,9 +25,8 @@ const changesConnectivity = ({ type }: { readonly type: string }): boolean =>
   ['crash', 'restart', 'failWrite', 'loseDisk', 'cut', 'mend'].includes(type);
 
 /**
- * Keidar and Dolev's claim: participants that are connected and weigh a quorum, enough to commit and enough to
- * abort, always decide. A question bounds the elections; where it has none left that any of them could lead, it
- * asks no further.
+ * Keidar and Dolev's claim: connected participants that form both a commit and an abort quorum can always decide. It is
+ * not checked in states where the bound on elections leaves none of them an epoch.
  */
 export const connectedQuorumDecides = alwaysPossible<CommitView>(
   'connected quorum decides',
@@ -66,7 +65,7 @@ function isQuorum(members: readonly Participant[]): boolean {
   return weight >= Math.max(commitQuorum, abortQuorum);
 }
 
-/** Whether some site that they reach leads, or may still be elected in, an epoch that all of them obey. */
+/** Whether a site that they reach leads, or can still be elected in, an epoch that all of them accept. */
 function hasUsableLeader(view: CommitView, members: readonly Participant[]): boolean {
   const undecided = members.filter((one) => !hasDecided(one));
   const highest = Math.max(...undecided.map(({ context }) => context.epoch));
@@ -83,7 +82,9 @@ const isUpAndReached = (view: CommitView, site: Address, from: Address): boolean
 const addressesOf = (members: readonly Participant[]): readonly Address[] =>
   members.map(({ address }) => address);
 
-/** The reason why sites must wait: they reach no site that has decided, and no rule decides among those in reach. */
+/**
+ * Why sites are blocked: they reach no site that has decided, and no decision rule applies to those that they reach.
+ */
 export const blockedUnder =
   (rules: Rules) =>
   (view: CommitView): string | undefined => {

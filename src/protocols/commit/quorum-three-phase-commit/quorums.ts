@@ -1,7 +1,4 @@
-/**
- * The leader of each epoch, the weights of the participants, and the weight that must agree (Skeen 1982). Pure
- * functions over what sites know.
- */
+/** The leader of each epoch, the participants' weights, and the quorum sizes (Skeen 1982), as pure functions. */
 
 import { UserMistake } from '../../../model/data/errors.ts';
 import type { Address } from '../../../model/machine/effects.ts';
@@ -21,7 +18,7 @@ export interface Quorums {
   readonly abortQuorum: number;
 }
 
-/** The epoch of the first coordinator. Then it is the participants' turn: no epoch belongs to two sites. */
+/** The first coordinator's epoch. Later epochs are assigned to the participants round-robin, so each has one leader. */
 export const firstEpoch = 1;
 
 export function leaderOf({ coordinator, participants }: Sites, epoch: number): Address {
@@ -29,14 +26,14 @@ export function leaderOf({ coordinator, participants }: Sites, epoch: number): A
   return participants[(epoch - firstEpoch - 1) % participants.length] as Address;
 }
 
-/** The next epoch after that one which belongs to the participant. */
+/** The participant's next epoch after the given one. */
 export function nextEpochOf(sites: Sites, participant: Address, epoch: number): number {
   let next = epoch + 1;
   while (leaderOf(sites, next) !== participant) next += 1;
   return next;
 }
 
-/** How often, in that epoch, it has been the turn of all participants. */
+/** The number of complete rounds of elections before that epoch. */
 export function roundOf({ participants }: Sites, epoch: number): number {
   return Math.floor((epoch - firstEpoch) / participants.length);
 }
@@ -45,7 +42,7 @@ export function weightOf({ weights }: Quorums, participants: readonly Address[])
   return participants.reduce((sum, one) => sum + (weights[one] ?? 0), 0);
 }
 
-/** `2,1,1`: a weight for each participant; an empty text: one each. Throws a {@link UserMistake}. */
+/** Parses one weight per participant, such as `2,1,1`; the empty string means 1 each. Throws a {@link UserMistake}. */
 export function weightsOf(
   participants: readonly Address[],
   text: string,
@@ -60,8 +57,8 @@ export function weightsOf(
 }
 
 /**
- * Skeen's quorums: any two that decide differently share a participant, V_C + V_A > V. A quorum of 0 is the
- * smallest that goes with the other, and both of 0 are a majority to commit. Throws a {@link UserMistake}.
+ * Skeen's quorums: a commit and an abort quorum intersect, V_C + V_A > V. A size of 0 means the smallest that fits the
+ * other; if both are 0, the commit quorum is a majority. Throws a {@link UserMistake}.
  */
 export function quorumsOf(
   participants: readonly Address[],
@@ -85,7 +82,7 @@ export function quorumsOf(
   return { weights, commitQuorum, abortQuorum };
 }
 
-/** E3PC: a majority serves for both. */
+/** In E3PC both quorums are a majority. */
 export function majoritiesOf(participants: readonly Address[], text: string): Quorums {
   const weights = weightsOf(participants, text);
   const majority = majorityOf(Object.values(weights).reduce((sum, weight) => sum + weight, 0));

@@ -1,18 +1,18 @@
 /**
- * The rules by which an elected coordinator decides from what the participants have reported: Skeen's of 1982, and
- * those of E3PC (Keidar and Dolev 1998). A decision that a participant reports comes before either.
+ * The decision rules of an elected coordinator: Skeen's (1982) and those of E3PC (Keidar and Dolev 1998). A reported
+ * decision takes precedence over both.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import type { Report, Standing } from './messages.ts';
 import { type Quorums, weightOf } from './quorums.ts';
 
-/** Reports by participant, of those that have answered. */
+/** The reports received so far, by participant. */
 export type Reports = Readonly<Record<Address, Report>>;
 
 export interface Rules {
-  /** Whether to move all that can be to pre-commit, and then to commit. */
+  /** Whether to pre-commit all participants that allow it, and then commit. */
   commits(reports: Reports, quorums: Quorums): boolean;
-  /** Whether to move all that can be to pre-abort, and then to abort, unless the other rule holds. */
+  /** Whether to pre-abort all participants that allow it, and then abort. The commit rule takes precedence. */
   aborts(reports: Reports, quorums: Quorums): boolean;
 }
 
@@ -23,7 +23,7 @@ const sitesIn = (reports: Reports, ...standings: readonly Standing[]): readonly 
 
 /** Skeen: a pre-committed participant never becomes pre-aborted, nor the other way round. */
 export const quorumRules: Rules = {
-  /** One that is pre-committed is the proof that all voted yes. */
+  /** A pre-committed participant proves that all voted yes. */
   commits: (reports, quorums) =>
     sitesIn(reports, 'pre-committed').length > 0 &&
     weightOf(quorums, sitesIn(reports, 'pre-committed', 'waiting')) >= quorums.commitQuorum,
@@ -31,13 +31,13 @@ export const quorumRules: Rules = {
     weightOf(quorums, sitesIn(reports, 'pre-aborted', 'waiting')) >= quorums.abortQuorum,
 };
 
-/** The members whose last attempt is the latest. One coordinator made it, so they all stand alike. */
+/** The members with the latest attempt. One coordinator made it, so their states are equal. */
 function latest(reports: Reports): readonly Report[] {
   const last = Math.max(...Object.values(reports).map(({ attempt }) => attempt));
   return Object.values(reports).filter(({ attempt }) => attempt === last);
 }
 
-/** Keidar and Dolev: a majority is there, and the latest attempt is gone on with. */
+/** Keidar and Dolev: with a majority, continue the latest attempt. */
 export const enhancedRules: Rules = {
   commits: (reports, quorums) =>
     weightOf(quorums, Object.keys(reports)) >= quorums.commitQuorum &&

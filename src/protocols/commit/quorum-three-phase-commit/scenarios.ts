@@ -16,7 +16,7 @@ const cascade = [
   { fault: 'partition', groups: [['p1']], atMs: 42, forMs: 2000 },
 ] as const;
 
-/** Each forced write of a participant takes half a second, longer than others wait before they give it up. */
+/** Each forced write of a participant takes half a second, longer than the others' suspicion timeout. */
 const slowDisks = ['p1', 'p2', 'p3'].map((node) => ({
   fault: 'slow-disk' as const,
   node,

@@ -1,4 +1,4 @@
-/** Quorum three-phase commit as a system: safe under any timing, and with a quorum of those who are connected. */
+/** Quorum three-phase commit as a system: safe under any timing, and needs a connected quorum to decide. */
 import { integer } from '../../../model/data/parameters.ts';
 import { defineSystem, variant } from '../../../model/system/system.ts';
 import {
@@ -19,7 +19,7 @@ import { quorumsOf } from './quorums.ts';
 import { quorumRules } from './rules.ts';
 import { scenarios } from './scenarios.ts';
 
-/** Skeen's quorum-based three-phase commit, with elections that never end. */
+/** Skeen's quorum-based three-phase commit, with unbounded elections. */
 export const quorumThreePhaseCommit = defineSystem({
   name: 'three-phase-commit/quorum',
   description:
@@ -61,7 +61,7 @@ export const quorumThreePhaseCommit = defineSystem({
   scenarios,
 });
 
-/** The question whose answer is no: can participants that are connected and weigh a quorum always decide? */
+/** A variant with a property that is violated: connected participants that form a quorum can always decide. */
 export const connectedQuorumQuestion = variant(quorumThreePhaseCommit, 'connected', {
   description: 'Asks whether participants that are connected and weigh a quorum always decide.',
   properties: [agreement, finality, commitValidity, connectedQuorumDecides],

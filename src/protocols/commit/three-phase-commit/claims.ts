@@ -1,11 +1,11 @@
-/** What three-phase commit claims: safe and non-blocking while time-outs are true, and broken otherwise. */
+/** What three-phase commit claims: safe and non-blocking with a perfect failure detector, and unsafe otherwise. */
 import type { AnySystem } from '../../../model/system/system.ts';
 import type { CommitProtocol } from '../contract.ts';
 import { threePhaseCommit } from './system.ts';
 
 const crashes = (count: number) => ({ crashes: count, duplication: false });
 const yes = { participants: 2, votes: 'yes' };
-/** Enough for each story; where timers lie the elections would go on for long. */
+/** Enough to find each counterexample. With false suspicions, elections make the state space large. */
 const maxStates = 100_000;
 
 export const threePhaseCommitProtocols: readonly CommitProtocol[] = [

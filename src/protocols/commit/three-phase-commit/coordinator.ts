@@ -11,14 +11,14 @@ import type { CoordinatorRecord, Message } from './messages.ts';
 import { type Returned, type Sites, seniorOf } from './termination.ts';
 
 export interface CoordinatorInput extends Sites {
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: Decision | 'undecided';
 }
 
 export interface CoordinatorContext extends Sites, VoteCount {
-  /** Whose acknowledgement of PRE_COMMIT is missing. */
+  /** The participants that have not acknowledged PRE_COMMIT yet. */
   readonly awaiting: readonly Address[];
-  /** Of this site and of others that came back in doubt; empty until it does so itself. */
+  /** The states of this site and others that recovered in doubt; empty unless it did so itself. */
   readonly returned: Returned;
   readonly recovered: Decision | 'undecided' | 'fresh';
 }
@@ -42,7 +42,7 @@ export const coordinator = setup({
     /** Rule 3: all operational participants are committable. */
     allAcknowledged: ({ context }) => context.awaiting.length === 0,
     isOfThisEpoch: ({ event }) => event.type === 'ACK' && event.epoch === 0,
-    /** Total failure: the last site to fail is back, and this site has the latest standing. */
+    /** Total failure: the last site to fail has recovered, and this site has the highest epoch. */
     isSenior: ({ context }) => seniorOf(context, context.returned) === context.coordinator,
     foundCommit: ({ context }) => context.recovered === 'commit',
     foundAbort: ({ context }) => context.recovered === 'abort',
@@ -58,11 +58,11 @@ export const coordinator = setup({
     }),
     awaitEveryone: assign({ awaiting: ({ context }) => context.participants }),
     sendPreCommit: emit(({ context }) => send(context.awaiting, { type: 'PRE_COMMIT', epoch: 0 })),
-    /** An acknowledgement, or the word of a site that it has failed meanwhile: both end the wait. */
+    /** Stops waiting for a site that has acknowledged, or has reported that it crashed. */
     awaitNoLonger: assign({
       awaiting: ({ context, event }) => context.awaiting.filter((one) => one !== senderOf(event)),
     }),
-    /** Its disk knows of no failure and of no election. */
+    /** Its log records no failure and no election. */
     beginRecovery: assign({
       returned: ({ context }) => ({
         [context.coordinator]: { epoch: 0, up: everybody(context) },
@@ -142,7 +142,7 @@ export const coordinator = setup({
         ACK: { guard: 'isOfThisEpoch', actions: 'awaitNoLonger' },
         RECOVERING: { actions: 'awaitNoLonger' },
       },
-      /** Rule 3: the silent are counted as crashed, which is true only if time-outs tell the truth. */
+      /** Rule 3: silent participants are presumed crashed, which is safe only with a perfect failure detector. */
       after: {
         ackTimeout: {
           target: 'committed',
@@ -188,7 +188,7 @@ export const coordinator = setup({
     },
     aborted: {
       on: {
-        /** The client comes after the crash that ended the transaction. */
+        /** The client's request arrives after a crash has already aborted the transaction. */
         BEGIN: { actions: 'returnAbort' },
         VOTE: { guard: 'isYes', actions: 'tellAbort' },
         INQUIRE: { actions: 'tellAbort' },
@@ -198,7 +198,7 @@ export const coordinator = setup({
   },
 });
 
-/** What a restart is told: the decision on the disk, if there is one. */
+/** The input after a restart: the decision on disk, if there is one. */
 export function recoveredCoordinator(
   records: readonly CoordinatorRecord[],
   { coordinator: self, participants }: CoordinatorInput,

@@ -1,10 +1,12 @@
-/** Messages and log records of three-phase commit. One transaction a system, so none carries its id. */
+/**
+ * The messages and log records of three-phase commit. A system runs one transaction, so they carry no transaction id.
+ */
 import type { Address } from '../../../model/machine/effects.ts';
 
 /** A site's report to the elected coordinator. A site that has not voted aborts before it reports. */
 export type LocalState = 'uncertain' | 'committable' | 'committed' | 'aborted';
 
-/** How far a site has come in the elections, and which sites it believes operational. */
+/** A site's epoch, and the sites that it believes to be operational (its UP set). */
 export interface Standing {
   /** 0 under the first coordinator; each election has a higher one. */
   readonly epoch: number;
@@ -18,18 +20,18 @@ export type Message =
   | { readonly type: 'VOTE'; readonly yes: boolean }
   /** The coordinator of that epoch to participant: all voted yes; be ready to commit. */
   | { readonly type: 'PRE_COMMIT'; readonly epoch: number }
-  /** Participant to the coordinator of that epoch: I am committable. */
+  /** Acknowledges PRE_COMMIT: the participant is committable. */
   | { readonly type: 'ACK'; readonly epoch: number }
-  /** The decision, from a coordinator, or from a site that was asked. */
+  /** The decision, from a coordinator or in response to an inquiry. */
   | { readonly type: 'COMMIT' }
   | { readonly type: 'ABORT' }
   /** An elected coordinator to those it believes operational. */
   | ({ readonly type: 'STATE_REQUEST' } & Standing)
-  /** The answer, to the coordinator of that epoch. */
+  /** The response, to the coordinator of that epoch. */
   | { readonly type: 'STATE'; readonly epoch: number; readonly state: LocalState }
   /** A participant in doubt to the coordinator it follows: the decision may have been lost. */
   | { readonly type: 'INQUIRE' }
-  /** A site that came back in doubt to all: I am not operational, tell me the decision. */
+  /** Broadcast by a site that recovered in doubt: it is not operational, and requests the decision. */
   | ({ readonly type: 'RECOVERING' } & Standing);
 
 /** Records of the first coordinator. `commit` is its commit point. */
@@ -38,7 +40,7 @@ export type CoordinatorRecord = { readonly record: 'commit' } | { readonly recor
 /** Records of a participant. */
 export type ParticipantRecord =
   | { readonly record: 'prepared' }
-  /** Unforced: a site that sees a failure forces its next `standing`, and this record with it. */
+  /** Not forced: a site that notices a failure forces its next `standing` record, and this one with it. */
   | { readonly record: 'pre-commit' }
   | ({ readonly record: 'standing' } & Standing)
   | { readonly record: 'commit' }

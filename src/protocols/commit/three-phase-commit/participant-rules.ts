@@ -1,6 +1,6 @@
 /**
- * What a participant of three-phase commit knows, and its rules by name (Skeen 1981; Bernstein, Hadzilacos and
- * Goodman 1987, section 7.5). Which of them applies when is said in participant.ts.
+ * The context, guards and actions of a three-phase commit participant (Skeen 1981; Bernstein, Hadzilacos and Goodman
+ * 1987, section 7.5). The statechart is in participant.ts.
  */
 import { assign, emit, setup } from 'xstate';
 import {
@@ -16,14 +16,14 @@ import { senderOf } from '../votes.ts';
 import type { LocalState, Message, ParticipantRecord, Standing } from './messages.ts';
 import { joined, leaderOf, type Returned, type Sites, seniorOf, without } from './termination.ts';
 
-/** What the log says after a crash. */
+/** The state recovered from the log after a crash. */
 export type Recovered =
   | { readonly found: Decision | 'nothing' }
   | ({ readonly found: 'doubt'; readonly committable: boolean } & Standing);
 
 export interface ParticipantInput extends Sites {
   readonly self: Address;
-  /** Elections that this site takes part in; under asynchronous timing nothing else bounds them. */
+  /** The number of elections that this site joins: a bound that makes asynchronous checks finite. */
   readonly epochs: number;
   /** Absent at the first start. */
   readonly recovered?: Recovered;
@@ -35,14 +35,14 @@ export interface ParticipantContext extends Sites, Standing {
   readonly committable: boolean;
   /** As elected coordinator: what the operational sites have reported. */
   readonly reports: Readonly<Record<Address, LocalState>>;
-  /** As elected coordinator: whose answer is missing. */
+  /** As elected coordinator: the sites that have not responded yet. */
   readonly awaiting: readonly Address[];
-  /** Of this site and of others that came back in doubt; empty until it does so itself. */
+  /** The states of this site and others that recovered in doubt; empty unless it did so itself. */
   readonly returned: Returned;
   readonly found: Recovered['found'] | 'fresh';
 }
 
-/** CAN_COMMIT and CANNOT_COMMIT are the answer of the participant's own resources: a choice. */
+/** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
   | Received<Message>
   | { readonly type: 'CAN_COMMIT' }
@@ -65,7 +65,7 @@ export const participantRules = setup({
   },
   guards: {
     ...participantGuards,
-    /** Rule 5: from an election on, what comes from lower epochs is ignored. */
+    /** Rule 5: after an election, messages of lower epochs are ignored. */
     isCurrent: ({ context, event }) => 'epoch' in event && event.epoch >= context.epoch,
     isLater: ({ context, event }) => 'epoch' in event && event.epoch > context.epoch,
     isAnswer: ({ context, event }) => 'epoch' in event && event.epoch === context.epoch,
@@ -85,7 +85,7 @@ export const participantRules = setup({
       Object.values(context.reports).every((state) => state === 'uncertain'),
     /** TR4: some are committable and none has committed. */
     someCommittable: (args) => reported(args, 'committable'),
-    /** Total failure: the last site to fail is back, and this site has the latest standing. */
+    /** Total failure: the last site to fail has recovered, and this site has the highest epoch. */
     isSenior: ({ context }) => seniorOf(context, context.returned) === context.self,
   },
   actions: {
@@ -94,7 +94,7 @@ export const participantRules = setup({
     writePreCommit: emit(write({ record: 'pre-commit' as const }, 'unforced')),
     acknowledge: emit(({ event }) => send(senderOf(event), { type: 'ACK', epoch: epochOf(event) })),
     inquire: emit(({ context }) => send(leaderOf(context, context.epoch), { type: 'INQUIRE' })),
-    /** The coordinator is given up: the next participant believed operational is elected. */
+    /** Suspects the coordinator, and elects the next participant that it believes to be operational. */
     giveUpLeader: assign(({ context }) =>
       without(context, context, leaderOf(context, context.epoch)),
     ),
@@ -184,7 +184,7 @@ function epochOf(event: Event): number {
   return 'epoch' in event ? event.epoch : 0;
 }
 
-/** What a restart is told: the last record on the disk, and for a site in doubt how far it had come. */
+/** The input after a restart: the last record and, for a site in doubt, its epoch and UP set. */
 export function recoveredParticipant(
   records: readonly ParticipantRecord[],
   input: ParticipantInput,

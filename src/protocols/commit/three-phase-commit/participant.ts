@@ -1,6 +1,6 @@
 /**
- * A participant of three-phase commit, which may be elected coordinator (Skeen 1981; Bernstein, Hadzilacos
- * and Goodman 1987, section 7.5). Every rule is a guard or action of that name in participant-rules.ts.
+ * The statechart of a three-phase commit participant, which can be elected coordinator (Skeen 1981; Bernstein,
+ * Hadzilacos and Goodman 1987, section 7.5). Its guards and actions are in participant-rules.ts.
  */
 import { and, not } from 'xstate';
 import { participantRules } from './participant-rules.ts';
@@ -31,7 +31,7 @@ export const participant = participantRules.createMachine({
         { target: 'working' },
       ],
     },
-    /** A participant that has not voted may abort alone; it does so when another site asks for its state. */
+    /** A participant that has not voted may abort unilaterally, and does so when another site requests its state. */
     working: {
       on: {
         PREPARE: 'voting',
@@ -63,7 +63,7 @@ export const participant = participantRules.createMachine({
       on: {
         COMMIT: { target: 'committed', actions: ['markCertain', 'forceCommit', 'markCommit'] },
         ABORT: { target: 'aborted', actions: ['markCertain', 'forceAbort', 'markAbort'] },
-        /** Rule 5: a site obeys the coordinator of a later epoch, also if it leads an earlier one itself. */
+        /** Rule 5: a site follows the coordinator of a later epoch, even if it leads an earlier one. */
         STATE_REQUEST: [
           {
             guard: and(['isCurrent', 'isLater']),
@@ -92,7 +92,7 @@ export const participant = participantRules.createMachine({
               actions: ['giveUpLeader', 'forceStanding'],
             },
           },
-          /** Rule 4: a time-out ends in the termination protocol, never in a guess. */
+          /** Rule 4: a timeout starts the termination protocol and never decides by itself. */
           after: {
             suspicion: {
               guard: 'mayElect',
@@ -178,7 +178,9 @@ export const participant = participantRules.createMachine({
         },
       },
     },
-    /** Rule 6: the site takes part in no election; it asks until it learns the decision or is the senior. */
+    /**
+     * Rule 6: the site joins no election. It inquires until it learns the decision or may decide after a total failure.
+     */
     recovering: {
       initial: 'asking',
       always: [
@@ -210,8 +212,8 @@ export const participant = participantRules.createMachine({
       },
     },
     /**
-     * A coordinator of a lower epoch is ignored here too, as the paper has it: it counts this site as crashed,
-     * which is where a false suspicion ends in two decisions.
+     * As in the paper, a coordinator of a lower epoch is ignored here too. It then presumes this site crashed, which is
+     * how a false suspicion leads to two decisions.
      */
     committed: {
       on: {
@@ -223,7 +225,7 @@ export const participant = participantRules.createMachine({
     },
     aborted: {
       on: {
-        /** A request that arrives later gets no; it never re-opens the transaction. */
+        /** A late request gets a no vote; it never reopens the transaction. */
         PREPARE: { actions: 'voteNo' },
         INQUIRE: { actions: 'tellAbort' },
         RECOVERING: { actions: 'tellAbort' },

@@ -1,6 +1,5 @@
 /**
- * What three-phase commit promises beside the properties of all atomic commitment, and when its runs may end
- * waiting: only after a total failure.
+ * The properties specific to three-phase commit, and when a run is legitimately blocked: only after a total failure.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../model/system/property.ts';
@@ -29,7 +28,7 @@ export const nonBlocking = alwaysPossible<CommitView>(
   },
 );
 
-/** The reason why sites must wait: they have failed, and so have all sites that may know the decision. */
+/** Why sites are blocked: they have failed, and so have all sites that may know the decision. */
 export function blocked(view: CommitView): string | undefined {
   const waiting: Address[] = [];
   for (const process of view.all) {

@@ -1,6 +1,6 @@
 /**
- * The leader after a failure, and the site that decides after a total one (Skeen 1981, 1983; Bernstein, Hadzilacos and
- * Goodman 1987, section 7.5). Pure functions over what sites know.
+ * Who leads after a failure, and who decides after a total failure (Skeen 1981, 1983; Bernstein, Hadzilacos and Goodman
+ * 1987, section 7.5), as pure functions.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import type { Standing } from './messages.ts';
@@ -11,15 +11,15 @@ export interface Sites {
   readonly participants: readonly Address[];
 }
 
-/** Epoch 0 is the first coordinator's, then it is the participants' turn, one after the other. */
+/** Epoch 0 belongs to the first coordinator; later epochs are assigned to the participants round-robin. */
 export function leaderOf({ coordinator, participants }: Sites, epoch: number): Address {
   if (epoch === 0) return coordinator;
   return participants[(epoch - 1) % participants.length] as Address;
 }
 
 /**
- * The standing of a site that has noticed a failure. When it was the coordinator's, the next epoch is that of
- * the next participant believed operational; there is one, since a site believes in itself.
+ * Removes a failed site from the UP set. If it was the coordinator, the next epoch is that of the next participant in
+ * the set, which always contains the site itself.
  */
 export function without(sites: Sites, { epoch, up }: Standing, failed: Address): Standing {
   const left = up.filter((site) => site !== failed);
@@ -29,19 +29,19 @@ export function without(sites: Sites, { epoch, up }: Standing, failed: Address):
   return { epoch: next, up: left };
 }
 
-/** The standing of a site that obeys a coordinator of a later epoch, or of its own: both have noticed. */
+/** Merges the site's epoch and UP set with those of a coordinator of the same or a later epoch. */
 export function joined(own: Standing, called: Standing): Standing {
   return { epoch: called.epoch, up: own.up.filter((site) => called.up.includes(site)) };
 }
 
-/** What the disks of the sites that are back say. */
+/** The recovered states of the sites that have restarted. */
 export type Returned = Readonly<Record<Address, Standing>>;
 
 /**
- * After a total failure: the site that may decide from its own disk, once the sites that are back include all
- * that may have been the last to fail (Skeen 1983), which no site that was up saw fail; until then undefined.
- * It is the site of the highest epoch, its coordinator before others. Its state shows the decision that was made while
- * a site was up, if there was one, and every later group of returning sites finds the same site.
+ * After a total failure: the site that may decide from its own log. Undefined until the recovered sites include every
+ * site that may have been the last to fail (Skeen 1983). It is the site with the highest epoch, preferably that epoch's
+ * coordinator. Its state shows any decision that was made, and every later set of recovered sites selects the same
+ * site.
  */
 export function seniorOf(sites: Sites, returned: Returned): Address | undefined {
   const all = [sites.coordinator, ...sites.participants];

@@ -104,13 +104,13 @@ const family = [
   { system: presumedCommit as AnySystem, title: 'Presumed commit', lost: reversed },
 ];
 
-/** One of the participants only reads, and is asked by those in doubt: it must not answer. */
+/** One participant is read-only. It receives inquiries from those in doubt, and must not respond. */
 function withReader({ system, title, lost }: (typeof family)[number]): CommitProtocol {
   return {
     ...protocol(system, title, true, lost),
     title: `${title}, cooperative, with a reader`,
     parameters: { cooperative: true, readers: 1 },
-    // A coordinator that has lost its list answers commit for participants that have not voted yet.
+    // A coordinator that has lost its participant list presumes commit for participants that have not voted yet.
     claims: [
       ...claimsOfReaders,
       lostDisk(lost === reversed ? [...lost, 'AC3 commit validity'] : lost, 2),

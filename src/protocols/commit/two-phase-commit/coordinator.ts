@@ -11,7 +11,7 @@ import type { CoordinatorRecord, Message } from './messages.ts';
 
 export interface CoordinatorInput {
   readonly participants: readonly Address[];
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: {
     readonly decision: Decision | 'none' | 'ended';
     readonly notify: readonly Address[];
@@ -100,7 +100,7 @@ export const coordinator = setup({
     sendAbort: emit(({ context }) => send(context.awaiting, { type: 'ABORT' })),
     tellCommit: emit(({ event }) => send(senderOf(event), { type: 'COMMIT' })),
     tellAbort: emit(({ event }) => send(senderOf(event), { type: 'ABORT' })),
-    /** Rule 6: an inquiry about a transaction without a record gets the decision that the variant presumes. */
+    /** Rule 6: an inquiry about a transaction without a record gets the presumed decision. */
     tellPresumed: emit(({ event }) => send(senderOf(event), { type: 'ABORT' })),
     countAcknowledgement: assign({
       awaiting: ({ context, event }) =>
@@ -123,7 +123,7 @@ export const coordinator = setup({
   }),
   initial: 'starting',
   states: {
-    /** Rule 7: what a restart does is decided by the log alone. */
+    /** Rule 7: recovery depends only on the log. */
     starting: {
       always: [
         { guard: 'foundCommit', target: 'committing', actions: 'markCommit' },
@@ -206,8 +206,8 @@ export const coordinator = setup({
       },
     },
     /**
-     * Everyone has the decision on disk, so nothing is remembered. Whoever asks now is a stale copy, and
-     * is answered as any unknown transaction is: by the presumption. Forget too early, and this kills.
+     * All participants have the decision on disk, so the coordinator forgets the transaction. A later inquiry is a
+     * stale duplicate and gets the presumed decision. Forgetting any earlier would violate agreement.
      */
     forgotten: {
       on: {
@@ -218,7 +218,7 @@ export const coordinator = setup({
   },
 });
 
-/** What a restart is told: the decision on the disk, and who may not know it. */
+/** The input after a restart: the decision on disk, and the participants that may not know it. */
 export function recoveredCoordinator(
   records: readonly CoordinatorRecord[],
   { participants }: CoordinatorInput,
@@ -231,7 +231,7 @@ export function recoveredCoordinator(
   return { participants, recovered: { decision: 'none', notify: [] } };
 }
 
-/** Whether its vote has come, whichever it was. */
+/** Whether its vote has arrived. */
 export const hasVoted = (
   { yes, no, read }: Pick<CoordinatorContext, 'yes' | 'no' | 'read'>,
   participant: Address,

@@ -1,17 +1,17 @@
 /**
- * When sites that learn the decision from one another may rightly wait: in linear and tree two-phase commit,
- * whose sites name in their context whom they ask when in doubt.
+ * When sites that learn the decision from one another are legitimately blocked. It serves linear and tree two-phase
+ * commit, where a site's context lists the sites that it inquires of.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import type { ProcessView } from '../../../model/system/view.ts';
 import { type CommitView, hasDecided, reaches } from '../properties.ts';
 
-/** Every site that is up has decided, or was never asked. */
+/** Every live site has decided, or was never asked to vote. */
 export function allDecided({ all }: CommitView): boolean {
   return all.every((process) => !process.up || process.in('idle') || hasDecided(process));
 }
 
-/** The reason why sites must wait: no site that they reach, also through others in doubt, may know the decision. */
+/** Why sites are blocked: no site that they reach, directly or through others in doubt, can know the decision. */
 export function blockedInDoubt(view: CommitView): string | undefined {
   const up = view.all.filter((process) => process.up);
   const inDoubt = up.filter((process) => process.in('prepared'));
@@ -27,8 +27,8 @@ export function blockedInDoubt(view: CommitView): string | undefined {
 }
 
 /**
- * Follows the inquiries from a site on, through sites that are in doubt themselves. False when they come to one
- * that can answer; else adds those that they do not reach.
+ * Follows inquiries from a site through other sites in doubt. Returns false if one reaches a site that can respond;
+ * otherwise collects the unreachable sites.
  */
 function collectMissing(view: CommitView, from: ProcessView, missing: Set<Address>): boolean {
   const seen = new Set<Address>([from.address]);

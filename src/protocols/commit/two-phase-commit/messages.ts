@@ -1,4 +1,4 @@
-/** Messages and log records of two-phase commit. One transaction a system, so none carries its id. */
+/** The messages and log records of two-phase commit. A system runs one transaction, so they carry no transaction id. */
 import type { Address } from '../../../model/machine/effects.ts';
 
 export type Message =
@@ -6,12 +6,12 @@ export type Message =
   | { readonly type: 'PREPARE' }
   /** Participant to coordinator. */
   | { readonly type: 'VOTE'; readonly yes: boolean }
-  /** Participant to coordinator: a vote too. I have only read: commit or abort without me. */
+  /** The vote of a read-only participant, which needs no decision. */
   | { readonly type: 'READ' }
   /** The decision, from the coordinator, or from an informed peer. */
   | { readonly type: 'COMMIT' }
   | { readonly type: 'ABORT' }
-  /** Participant to coordinator: the decision is on my disk. */
+  /** Participant to coordinator: the decision is durable. */
   | { readonly type: 'ACK' }
   /** An uncertain participant to the coordinator, and to its peers under cooperative termination. */
   | { readonly type: 'INQUIRE' };

@@ -20,7 +20,7 @@ export interface ParticipantInput {
   readonly peers: readonly Address[];
   /** Whether its part of the transaction only reads. Default: it updates. */
   readonly reads?: boolean;
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: 'prepared' | 'commit' | 'abort' | 'none';
 }
 
@@ -31,7 +31,7 @@ export interface ParticipantContext {
   readonly recovered: 'prepared' | 'commit' | 'abort' | 'none' | 'fresh';
 }
 
-/** CAN_COMMIT and CANNOT_COMMIT are the answer of the participant's own resources: a choice. */
+/** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the participant's local work. */
 type Event =
   | Received<Message>
   | { readonly type: 'CAN_COMMIT' }
@@ -50,14 +50,14 @@ export const participant = setup({
     /** Rule 5: no `prepared` record means that no yes was ever sent, so it may abort. */
     foundAbortOrNothing: ({ context }) =>
       context.recovered === 'abort' || context.recovered === 'none',
-    /** Nothing on the disk is also what a READ leaves there, so that it proves nothing about the vote. */
+    /** A READ vote also leaves no record, so an empty log does not show whether it has voted. */
     mayHaveVotedRead: ({ context }) => context.reads && context.recovered === 'none',
     hasOnlyRead: ({ context }) => context.reads,
     /** Rule 3: a participant that has voted yes may not decide alone, also after a time-out. */
     mayDecideAlone: () => false,
   },
   actions: {
-    /** Force before send: the vote promises what the record remembers. */
+    /** Persisted before the vote is sent, so that the promise survives a crash. */
     forcePrepared: emit(write({ record: 'prepared' as const }, 'forced')),
     markUncertain: emit(mark('uncertain')),
     markCertain: emit(mark('certain')),
@@ -71,7 +71,10 @@ export const participant = setup({
     forceAbort: emit(write({ record: 'abort' as const }, 'forced')),
     markCommit: emit(mark('decided', { decision: 'commit' })),
     markAbort: emit(mark('decided', { decision: 'abort' })),
-    /** Rule 5: the coordinator may forget what all have on disk; presumptions need fewer of these. */
+    /**
+     * Rule 5: the coordinator may forget a decision that all have on disk. The presumptions need fewer
+     * acknowledgements.
+     */
     acknowledgeCommit: emit(({ context }) => send(context.coordinator, { type: 'ACK' })),
     acknowledgeAbort: emit(({ context }) => send(context.coordinator, { type: 'ACK' })),
     /** An informed peer's decision is acknowledged too: the coordinator need not tell it again. */
@@ -104,12 +107,12 @@ export const participant = setup({
     working: {
       on: {
         PREPARE: 'voting',
-        /** The coordinator gave up waiting for a vote that was never asked for. */
+        /** The coordinator timed out, and its PREPARE never arrived here. */
         ABORT: { target: 'aborted', actions: ['markAbort', 'acknowledgeAbort'] },
-        /** Cooperative termination: a participant that has not voted aborts now, and answers so. */
+        /** Cooperative termination: a participant that has not voted aborts, and responds with ABORT. */
         INQUIRE: { target: 'aborted', actions: ['markAbort', 'tellAbort'] },
       },
-      /** Rule 2: before voting it may abort alone. */
+      /** Rule 2: before it votes, it may abort unilaterally. */
       after: { patience: { target: 'aborted', actions: 'markAbort' } },
     },
     voting: {
@@ -137,7 +140,7 @@ export const participant = setup({
           target: 'aborted',
           actions: ['markCertain', 'forceAbort', 'markAbort', 'acknowledgeAbort'],
         },
-        /** The vote was lost, or this is a copy: say it again. */
+        /** The vote was lost or this is a duplicate, so it votes again. */
         PREPARE: { actions: 'voteYes' },
       },
       after: {
@@ -155,7 +158,7 @@ export const participant = setup({
     released: {
       on: {
         PREPARE: [
-          /** What it had read was unlocked by the crash, so that it can no longer stand for it. */
+          /** The crash released its read locks, so it can no longer vote READ. */
           { guard: 'mayHaveVotedRead', actions: 'voteNo' },
           { actions: 'voteRead' },
         ],
@@ -171,7 +174,7 @@ export const participant = setup({
     aborted: {
       on: {
         ABORT: { actions: 'acknowledgeAbort' },
-        /** Rule 2: a request that arrives later gets no; it never re-opens the transaction. */
+        /** Rule 2: a late request gets a no vote; it never reopens the transaction. */
         PREPARE: { actions: 'voteNo' },
         INQUIRE: { actions: 'tellAbort' },
       },
@@ -179,7 +182,7 @@ export const participant = setup({
   },
 });
 
-/** What a restart is told: the last record on the disk. */
+/** The input after a restart: the last record on disk. */
 export function recoveredParticipant(
   records: readonly ParticipantRecord[],
   input: ParticipantInput,

@@ -1,6 +1,6 @@
 /**
- * Presumed abort and presumed commit (Mohan, Lindsay and Obermarck 1986, R*; Lampson and Lomet 1993): what is
- * answered where nothing is recorded, and which records and acknowledgements can go because of it.
+ * Presumed abort and presumed commit (Mohan, Lindsay and Obermarck 1986, R*; Lampson and Lomet 1993). Each fixes the
+ * response to an inquiry about an unknown transaction, which saves log records and acknowledgements.
  */
 import { and, assign, emit } from 'xstate';
 import { send, write } from '../../../model/machine/effects.ts';
@@ -69,9 +69,9 @@ export const presumedAbort = variant(twoPhaseCommit, 'presumed-abort', {
 });
 
 /**
- * Commit is what is presumed, so a participant neither forces nor acknowledges it. Hence the coordinator must
- * remember every transaction that may abort: it forces who takes part before it asks for votes. An abort
- * forces no second record (the texts differ): `initiation` without `commit` means it.
+ * Commit is presumed, so a participant neither forces nor acknowledges it. The coordinator must therefore remember
+ * every transaction that may abort, and forces the participant list before it requests votes. An abort forces no second
+ * record (the sources differ on this): `initiation` without `commit` means abort.
  */
 export const presumedCommit = variant(twoPhaseCommit, 'presumed-commit', {
   description: 'Presumed commit: a commit is not acknowledged; who takes part is forced first.',
@@ -120,7 +120,7 @@ export const presumedCommit = variant(twoPhaseCommit, 'presumed-commit', {
   properties: [...safety, durabilityOf('commit'), termination],
   scenarios: {
     ...scenarios,
-    // Its votes are in 5 ms later, by the force of `initiation`.
+    // The votes arrive 5 ms later here, because `initiation` is forced first.
     'false-suspicion': {
       ...scenarios['false-suspicion'],
       faults: [{ fault: 'pause', node: 'coordinator', atMs: 31, forMs: 600 }],

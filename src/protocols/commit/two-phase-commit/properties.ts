@@ -1,7 +1,4 @@
-/**
- * What two-phase commit promises beside the properties of all atomic commitment, and when its runs may
- * end waiting.
- */
+/** The properties specific to two-phase commit, and when a run is legitimately blocked. */
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../model/system/property.ts';
 import { type CommitView, hasDecided, participants, reaches } from '../properties.ts';
@@ -34,7 +31,7 @@ function coordinatorWaits(view: CommitView): boolean {
   return awaiting.some((participant) => reaches(view, 'coordinator', participant));
 }
 
-/** The reason why participants must wait: no site that they reach may tell them the decision. */
+/** Why participants are blocked: no site that they reach can know the decision. */
 export function blocked(view: CommitView): string | undefined {
   const inDoubt = participants(view).filter((process) => process.in('prepared'));
   if (inDoubt.length === 0 || coordinatorWaits(view)) return undefined;

@@ -24,7 +24,7 @@ import {
 import { type ParticipantInput, participant, recoveredParticipant } from './participant.ts';
 import { blocked, settled, termination } from './properties.ts';
 
-/** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
+/** Fixed delays keep traces readable: 10 ms per message, 5 ms per forced write. */
 const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonMs: 3000 } as const;
 const allYes = { votes: 'yes' } as const;
 
@@ -226,7 +226,7 @@ export const twoPhaseCommit = defineSystem({
     };
   },
   network: { order: 'unordered', loss: true, duplication: true },
-  /** With one-no the last participant is another than the rest. */
+  /** With `one-no`, the last participant differs from the others. */
   symmetry: ({ participants, votes }) => [
     Array.from(
       { length: votes === 'one-no' ? participants - 1 : participants },
@@ -251,7 +251,7 @@ export const twoPhaseCommit = defineSystem({
   scenarios,
 });
 
-/** A question whose answer is no: can every participant that is up decide although nothing is repaired? */
+/** A variant with a property that is violated: every live participant can decide without any repair. */
 export const nonBlockingQuestion = variant(twoPhaseCommit, 'non-blocking', {
   description:
     'Asks whether every participant that is up can always decide, though no failure is repaired.',

@@ -1,4 +1,7 @@
-/** What linear two-phase commit claims: half the messages, as safe, and blocked by more crashes than the star. */
+/**
+ * What linear two-phase commit claims: half the messages of the centralized protocol, equally safe, but blocked by more
+ * crashes.
+ */
 import type { AnySystem } from '../../../../model/system/system.ts';
 import type { Claim, CommitProtocol } from '../../contract.ts';
 import { linearCommit } from './system.ts';
@@ -58,10 +61,10 @@ const protocol = (cooperative: boolean): CommitProtocol => ({
   parameters: { cooperative },
   claims,
   underFaults: {
-    // The vote has been passed to the site that dies: its neighbour before it is in doubt, and asks in vain.
+    // The vote has been passed to the site that crashes, so its predecessor is in doubt and gets no response.
     participantCrashBeforeVote: { outcomes: [cooperative ? 'abort' : 'blocks'] },
     coordinatorCrashBeforeDecisionMessage: { outcomes: ['blocks'] },
-    // There is but one site to inform, and it informs the next.
+    // The deciding site informs only one neighbour, which informs the next.
     coordinatorCrashAfterOneInformed: { outcomes: ['ok'] },
     coordinatorAndOnlyInformedParticipantCrash: { outcomes: ['blocks'] },
     partitionDuringPreCommit: { outcomes: ['blocks'], scenarios: ['partition-unhealed'] },

@@ -1,7 +1,10 @@
-/** Messages and log records of linear two-phase commit. One transaction a system, so none carries its id. */
+/**
+ * The messages and log records of linear two-phase commit. A system runs one transaction, so they carry no transaction
+ * id.
+ */
 
 export type Message =
-  /** A site to the next of the chain: I and all before me have voted yes. A no is an ABORT at once. */
+  /** To the next site in the chain: the sender and all before it have voted yes. A no vote is sent as ABORT. */
   | { readonly type: 'VOTE' }
   /** The decision, passed on from neighbour to neighbour, or sent to a site that has asked. */
   | { readonly type: 'COMMIT' }

@@ -19,9 +19,9 @@ export interface SiteInput {
   readonly previous: readonly Address[];
   /** The neighbour after it; none for the last site, which decides. */
   readonly next: readonly Address[];
-  /** Whom it asks when in doubt. */
+  /** The sites that it inquires of when in doubt. */
   readonly asks: readonly Address[];
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: 'prepared' | 'commit' | 'abort' | 'none';
 }
 
@@ -29,7 +29,7 @@ export interface SiteContext extends Omit<SiteInput, 'recovered'> {
   readonly recovered: 'prepared' | 'commit' | 'abort' | 'none' | 'fresh';
 }
 
-/** CAN_COMMIT and CANNOT_COMMIT are the answer of the site's own resources: a choice. */
+/** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the site's local work. */
 type Event =
   | Received<Message>
   | { readonly type: 'BEGIN' }
@@ -56,7 +56,7 @@ export const site = setup({
     mayDecideAlone: () => false,
   },
   actions: {
-    /** Force before send: the vote promises what the record remembers. */
+    /** Persisted before the vote is sent, so that the promise survives a crash. */
     forcePrepared: emit(write({ record: 'prepared' as const }, 'forced')),
     forceCommit: emit(write({ record: 'commit' as const }, 'forced')),
     forceAbort: emit(write({ record: 'abort' as const }, 'forced')),
@@ -69,7 +69,7 @@ export const site = setup({
     returnCommit: emit(mark('returned', { decision: 'commit' })),
     returnAbort: emit(mark('returned', { decision: 'abort' })),
     passVote: emit(({ context }) => send(context.next, { type: 'VOTE' })),
-    /** To the neighbours that it did not come from: back up the chain when it comes from the end. */
+    /** Forwards the decision to the neighbours that it did not come from. */
     passCommit: emit(({ context, event }) =>
       send(forwardTargets(context, event), { type: 'COMMIT' }),
     ),
@@ -92,14 +92,14 @@ export const site = setup({
   }),
   initial: 'starting',
   states: {
-    /** After a restart the log alone says what to do; a site in doubt asks, so nothing is sent. */
+    /** Recovery depends only on the log. Sites in doubt inquire, so nothing is resent. */
     starting: {
       always: [
         { guard: 'foundPrepared', target: 'prepared', actions: ['markVotedYes', 'markUncertain'] },
         {
           guard: 'foundCommit',
           target: 'committed',
-          // The last site's yes is in no other record.
+          // The commit record is the only record of the last site's yes vote.
           actions: ['markVotedYes', 'markCertain', 'markCommit'],
         },
         { guard: 'foundAbortOrNothing', target: 'aborted', actions: ['markCertain', 'markAbort'] },
@@ -122,10 +122,10 @@ export const site = setup({
       on: {
         VOTE: 'voting',
         ABORT: { target: 'aborted', actions: ['markAbort', 'passAbort'] },
-        /** A site that has not voted aborts now, answers so, and tells its neighbours. */
+        /** A site that has not voted aborts, responds with ABORT, and informs its neighbours. */
         INQUIRE: { target: 'aborted', actions: ['markAbort', 'tellAbort', 'passAbort'] },
       },
-      /** Before voting it may abort alone. */
+      /** Before it votes, it may abort unilaterally. */
       after: { patience: { target: 'aborted', actions: ['markAbort', 'passAbort'] } },
     },
     voting: {
@@ -146,7 +146,7 @@ export const site = setup({
         INQUIRE: { target: 'aborted', actions: ['markAbort', 'tellAbort', 'passAbort'] },
       },
     },
-    /** In doubt: those after it may have committed, and it holds its locks until it hears of it. */
+    /** In doubt: later sites may have committed, so it holds its locks until it learns the decision. */
     prepared: {
       on: {
         COMMIT: [
@@ -198,7 +198,7 @@ export const site = setup({
   },
 });
 
-/** The neighbours except the one that the news came from. */
+/** The neighbours other than the sender. */
 function forwardTargets({ previous, next }: SiteContext, event: Event): readonly Address[] {
   const from = senderOf(event);
   return [...previous, ...next].filter((neighbour) => neighbour !== from);

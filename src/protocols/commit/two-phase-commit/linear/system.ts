@@ -60,7 +60,7 @@ export const linearCommit = defineSystem({
       return defineProcess({
         machine: site,
         input,
-        // The further from either end, the longer a vote takes to come, and a decision.
+        // Timeouts grow with the distance that a vote or a decision has to travel.
         delays: {
           patience: constant(200 + 50 * place),
           doubt: constant(150 + 60 * (participants - place)),

@@ -1,7 +1,4 @@
-/**
- * A client that runs transactions one after the other and coordinates their commit: two-phase commit with
- * presumed abort. Every rule is a named guard or action.
- */
+/** A client that runs transactions one at a time and coordinates them by two-phase commit with presumed abort. */
 import { and, assign, emit, enqueueActions, not, setup } from 'xstate';
 import {
   type Address,
@@ -19,12 +16,12 @@ export interface CoordinatorInput {
 }
 
 export interface CoordinatorContext {
-  /** The transaction that is under way; empty when there is none. */
+  /** The transaction in progress; empty if there is none. */
   readonly transaction: string;
   readonly accesses: readonly Access[];
   /** How many of them are done. */
   readonly done: number;
-  /** What it has read, summed up: what an audit is for. */
+  /** The sum of the values that it has read: the result of an audit. */
   readonly sum: number;
   readonly yes: readonly Address[];
   /** The participants that must still acknowledge the commit. */
@@ -47,7 +44,7 @@ const among = ({ accesses }: CoordinatorContext, count: number): readonly Addres
   ...new Set(accesses.slice(0, count).map(({ participant }) => participant)),
 ];
 const everybody = (context: CoordinatorContext) => among(context, context.accesses.length);
-/** Those that have been asked for anything yet. */
+/** The participants that the transaction has accessed so far. */
 const touched = (context: CoordinatorContext) => among(context, context.done + 1);
 const current = (context: CoordinatorContext): Access | undefined => context.accesses[context.done];
 
@@ -59,7 +56,7 @@ export const coordinator = setup({
     emitted: {} as Effect<Message, CoordinatorRecord>,
   },
   guards: {
-    /** Messages of earlier transactions are still on their way. */
+    /** Messages of earlier transactions may still be in flight. */
     isCurrent: ({ context, event }) => event.transaction === context.transaction,
     isAnswer: ({ context, event }) =>
       event.type === 'DONE' &&
@@ -133,7 +130,7 @@ export const coordinator = setup({
     tellCommit: emit(({ event }) =>
       send(senderOf(event), { type: 'COMMIT', transaction: event.transaction }),
     ),
-    /** No record means abort: of what has committed everybody has a record of his own. */
+    /** Presumed abort: a committed transaction is forgotten only after every participant has its own record. */
     tellPresumed: emit(({ event }) =>
       send(senderOf(event), { type: 'ABORT', transaction: event.transaction }),
     ),

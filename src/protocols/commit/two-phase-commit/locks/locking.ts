@@ -21,7 +21,7 @@ export interface Open extends Work {
   readonly aged: boolean;
 }
 
-/** A step that waits for its lock. */
+/** A lock request that waits in the queue. */
 export interface Request {
   readonly coordinator: Address;
   readonly transaction: string;
@@ -31,7 +31,7 @@ export interface Request {
 }
 
 export interface Table {
-  /** Committed values; a row that is not there is 0. */
+  /** The committed values; a missing row has the value 0. */
   readonly rows: Readonly<Record<string, number>>;
   readonly open: Readonly<Record<string, Open>>;
   /** The oldest first. */
@@ -66,7 +66,7 @@ export function executed(table: Table, request: Request): { table: Table; value:
   return { table: { ...table, open }, value };
 }
 
-/** The oldest request whose lock is free and which overtakes no older one on its row that conflicts. */
+/** The oldest request that can be granted without overtaking an older conflicting request on its row. */
 export function nextToGrant(table: Table): Request | undefined {
   return table.queue.find(
     (request, place) =>
@@ -77,13 +77,13 @@ export function nextToGrant(table: Table): Request | undefined {
   );
 }
 
-/** The table without the transaction: its locks are free, and nothing of it waits any more. */
+/** Releases the transaction's locks and removes its queued requests. */
 export function without({ rows, open, queue }: Table, transaction: string): Table {
   const { [transaction]: _, ...others } = open;
   return { rows, open: others, queue: queue.filter((one) => one.transaction !== transaction) };
 }
 
-/** The table with the values of the transaction put in place. */
+/** Installs the transaction's writes. */
 export function applied(table: Table, transaction: string): Table {
   return { ...table, rows: { ...table.rows, ...table.open[transaction]?.writes } };
 }

@@ -3,7 +3,7 @@
 import type { Address } from '../../../../model/machine/effects.ts';
 import type { Mode, Work } from './locking.ts';
 
-/** One step of a transaction: a row is read, or changed by so much. */
+/** One step of a transaction: it reads a row, or adds an amount to it. */
 export interface Access {
   readonly participant: Address;
   readonly row: string;
@@ -12,7 +12,7 @@ export interface Access {
 }
 
 export type Message =
-  /** Coordinator to participant: lock the row and do this. */
+  /** Coordinator to participant: lock the row and execute this step. */
   | {
       readonly type: 'EXECUTE';
       readonly transaction: string;
@@ -27,7 +27,7 @@ export type Message =
       readonly row: string;
       readonly value: number;
     }
-  /** Participant to coordinator: the lock did not come in time, or you did not; aborted here. */
+  /** The participant has aborted the transaction after a lock timeout or a coordinator timeout. */
   | { readonly type: 'REFUSED'; readonly transaction: string }
   /** Coordinator to participant: vote. The message says how many steps the participant has done. */
   | { readonly type: 'PREPARE'; readonly transaction: string; readonly steps: number }

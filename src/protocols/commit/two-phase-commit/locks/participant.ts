@@ -22,12 +22,12 @@ import {
 import type { Message, ParticipantRecord } from './messages.ts';
 
 export interface ParticipantInput {
-  /** What the log says after a crash: committed values, and what is in doubt with its locks. */
+  /** Recovered from the log after a crash: the committed values, and the transactions in doubt with their locks. */
   readonly recovered?: Pick<Table, 'rows' | 'open'>;
 }
 
 export interface ParticipantContext extends Table {
-  /** The request whose waiting is timed: the oldest. */
+  /** The request that the lock timeout applies to: the oldest. */
   readonly timed: string;
   /** Requests that have just been granted, with the values read; answered within the same step. */
   readonly granted: readonly { readonly request: Request; readonly value: number }[];
@@ -95,7 +95,9 @@ export const participant = setup({
     }),
     timeOldest: assign({ timed: ({ context }) => nameOf(context.queue[0]) }),
     timeNobody: assign({ timed: '' }),
-    /** A deadlock, or a transaction in doubt that holds the row: in both cases this transaction gives up. */
+    /**
+     * A lock timeout: either a deadlock or a transaction in doubt holds the row. The waiting transaction is aborted.
+     */
     refuseOldest: enqueueActions(({ context, enqueue }) => {
       const [oldest] = context.queue;
       if (oldest === undefined) return;
@@ -134,7 +136,7 @@ export const participant = setup({
       write({ record: 'abort' as const, transaction: event.transaction }, 'unforced'),
     ),
     putInPlace: assign(({ context, event }) => applied(context, event.transaction)),
-    /** Strictness: only with the decision are the locks free. */
+    /** Strictness: locks are released only with the decision. */
     release: assign(({ context, event }) => without(context, event.transaction)),
     markCommitted: emit(({ event }) =>
       mark('ended', { transaction: event.transaction, decision: 'commit' }),
@@ -146,7 +148,7 @@ export const participant = setup({
     acknowledge: emit(({ event }) =>
       send(event.from, { type: 'ACK', transaction: event.transaction }),
     ),
-    /** A transaction that has voted may only ask; one that has not, and is silent, is aborted. */
+    /** A prepared transaction can only inquire; an unprepared one that has been silent is aborted. */
     inquire: enqueueActions(({ context, enqueue }) => {
       for (const transaction of names(context, ({ prepared }) => prepared)) {
         const { coordinator = '' } = context.open[transaction] ?? {};
@@ -205,7 +207,7 @@ export const participant = setup({
           'tellGranted',
         ],
       },
-      /** Done already: say so again. */
+      /** A duplicate gets the same response. */
       { guard: not('isOpen'), actions: 'acknowledge' },
     ],
     ABORT: [

@@ -1,6 +1,6 @@
 /**
- * What transactions over locked rows promise: agreement on each, serializability and strictness (Bernstein,
- * Hadzilacos and Goodman 1987, chapters 2 and 3), no lock beyond the end, and money that neither comes nor goes.
+ * The properties of transactions over locked rows: agreement on each, serializability and strictness (Bernstein,
+ * Hadzilacos and Goodman 1987, chapters 2 and 3), release of all locks, and conservation of the total balance.
  */
 import { onceFor } from '../../../../model/data/once.ts';
 import type { Address } from '../../../../model/machine/effects.ts';
@@ -16,16 +16,16 @@ interface Accessed {
   readonly mode: Mode;
 }
 
-/** What the observer knows; participants by address, rows as `p1 r1`. */
+/** The observer's state. Participants are identified by address, rows as `p1 r1`. */
 export interface Observed {
   /** The transactions that have accessed each row, in this order. */
   readonly accesses: Readonly<Record<string, readonly Accessed[]>>;
   readonly decided: Readonly<Record<string, Decision | 'both'>>;
-  /** Of audits that committed: what they have found in all. */
+  /** The sum that each committed audit has read. */
   readonly sums: Readonly<Record<string, number>>;
-  /** The transactions that each participant has heard the end of. */
+  /** The transactions that have ended at each participant. */
   readonly ended: Readonly<Record<Address, readonly string[]>>;
-  /** Rows that a transaction read or changed while another one that had changed them was still open. */
+  /** Dirty reads and writes: rows accessed while another open transaction had changed them. */
   readonly dirty: readonly string[];
 }
 
@@ -69,7 +69,7 @@ function accessed(
   };
 }
 
-/** A crash has ended what it made the participant forget, and opened again what it found in doubt. */
+/** A crash ends the participant's unprepared transactions, and reopens those that it recovers in doubt. */
 function restarted(
   observed: Observed,
   process: Address,
@@ -161,7 +161,7 @@ export const locksEnd = invariant<LocksView>(
   { description: 'No participant holds a lock for a transaction that has ended there.' },
 );
 
-/** Nothing is under way anywhere. */
+/** Nothing is in progress anywhere. */
 const isQuiet = (view: LocksView): boolean =>
   view.all.every(({ up }) => up) &&
   coordinators(view).every((process) => process.in('idle')) &&
@@ -205,7 +205,7 @@ function isActive(view: LocksView, process: ProcessView): boolean {
   return !process.in('committing') || awaiting.some((one) => reaches(view, process.address, one));
 }
 
-/** Why locks may rightly stay: those in doubt reach no coordinator, and only they hold any. */
+/** Why locks are legitimately held: only transactions in doubt hold any, and they cannot reach their coordinator. */
 export function blocked(view: LocksView): string | undefined {
   if (coordinators(view).some((process) => isActive(view, process))) return undefined;
   const held: string[] = [];
@@ -221,7 +221,7 @@ export function blocked(view: LocksView): string | undefined {
   return held.length === 0 ? undefined : held.join('; ');
 }
 
-/** Which committed transaction must come before which: conflicts, in the order in which they happened. */
+/** The precedence graph of the committed transactions: an edge for each conflict, in the order of the accesses. */
 function precedence({ accesses, decided }: Observed): ReadonlyMap<string, ReadonlySet<string>> {
   const before = new Map<string, Set<string>>();
   for (const list of Object.values(accesses)) {
@@ -238,7 +238,7 @@ function precedence({ accesses, decided }: Observed): ReadonlyMap<string, Readon
   return before;
 }
 
-/** Most steps add nothing to what is observed, and to look again would find the same. */
+/** Memoized, because most steps do not change the observer's state. */
 const hasUnexplained = onceFor((observed: Observed) => hasCycle(precedence(observed)));
 
 function hasCycle(before: ReadonlyMap<string, ReadonlySet<string>>): boolean {

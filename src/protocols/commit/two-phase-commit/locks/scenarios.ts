@@ -1,8 +1,8 @@
-/** The scenarios of transactions under locks, in pairs: what a fault costs is what changes for strangers. */
+/** The scenarios of transactions under locks, in pairs that show what a fault costs unrelated transactions. */
 import { constant } from '../../../../model/data/distribution.ts';
 import type { Scenario } from '../../../../model/situation/scenario.ts';
 
-/** Delays that make a story easy to read: 10 ms a message, 5 ms a forced write. */
+/** Fixed delays keep traces readable: 10 ms per message, 5 ms per forced write. */
 const fixedDelays = {
   latency: constant(10),
   forceLatency: constant(5),

@@ -27,7 +27,7 @@ interface Shape {
   readonly order: 'same' | 'opposite';
 }
 
-/** The n-th transaction of the k-th client takes one from a participant and gives it to the next. */
+/** The n-th transaction of the k-th client transfers 1 from one participant to the next. */
 function transfer({ participants, rows, order }: Shape, client: number, nth: number): Access[] {
   const row = `r${1 + ((client + nth) % rows)}`;
   const [from, to] = [(client - 1) % participants, client % participants];
@@ -47,7 +47,7 @@ function audit({ participants, rows }: Shape, client: number, nth: number): Acce
   }));
 }
 
-/** The commit that no `end` follows, if there is one. */
+/** The commit record without a later `end` record, if there is one. */
 function unfinished(records: readonly CoordinatorRecord[]): CoordinatorInput {
   const last = records.at(-1);
   return last?.record === 'commit'
@@ -55,7 +55,7 @@ function unfinished(records: readonly CoordinatorRecord[]): CoordinatorInput {
     : {};
 }
 
-/** Committed values, and what is in doubt with the locks that it had. */
+/** Recovers the committed values, and the transactions in doubt with their locks. */
 function recovered(records: readonly ParticipantRecord[]): ParticipantInput {
   const rows: Record<string, number> = {};
   const open: Record<string, Open> = {};
@@ -112,7 +112,7 @@ export const lockedCommit = defineSystem({
         machine: coordinator,
         input: {},
         delays: {
-          // Longer than a lock may be waited for, with the way there and back.
+          // Longer than the lock timeout plus a round trip.
           answerTimeout: constant(1.5 * lockTimeoutMs + 150),
           voteTimeout: constant(100),
           resend: constant(100),
@@ -140,7 +140,7 @@ export const lockedCommit = defineSystem({
         machine: participant,
         input: {},
         delays: {
-          // Not constant: two that wait for one another would both give up at the same moment.
+          // Randomized, or both transactions of a deadlock would time out at the same moment.
           lockTimeout: uniform(lockTimeoutMs, 1.5 * lockTimeoutMs),
           doubt: constant(2 * lockTimeoutMs),
         },
@@ -148,7 +148,7 @@ export const lockedCommit = defineSystem({
       }),
     ),
   }),
-  // Requests travel over connections: they may be lost and overtake one another, but none comes twice.
+  // Requests use connections: they can be lost or reordered, but not duplicated.
   network: { order: 'unordered', loss: true, duplication: false },
   timing: 'asynchronous',
   scope: { crashes: 1, loss: false },

@@ -1,4 +1,7 @@
-/** What tree two-phase commit claims: what the star does, and that an inner site blocks those below it too. */
+/**
+ * What tree two-phase commit claims: the same as the centralized protocol, and a failed inner site also blocks its
+ * subtree.
+ */
 import type { AnySystem } from '../../../../model/system/system.ts';
 import type { Claim, CommitProtocol } from '../../contract.ts';
 import { treeCommit } from './system.ts';
@@ -15,7 +18,7 @@ const claims = (cooperative: boolean): readonly Claim[] => [
   },
   {
     says: 'safe under one crash, but who is in doubt waits for those above it',
-    // A site that asks all others waits for more answers; without no votes the search stays small.
+    // With cooperative termination a site waits for more responses, so no votes are excluded to keep the search small.
     parameters: { participants: 2, fanOut: 1, ...(cooperative ? { votes: 'yes' } : {}) },
     scope: crashes(1),
     violated: ['non-blocking'],

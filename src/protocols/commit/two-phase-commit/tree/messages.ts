@@ -1,15 +1,18 @@
-/** Messages and log records of tree two-phase commit. One transaction a system, so none carries its id. */
+/**
+ * The messages and log records of tree two-phase commit. A system runs one transaction, so they carry no transaction
+ * id.
+ */
 import type { Address } from '../../../../model/machine/effects.ts';
 
 export type Message =
-  /** Parent to child: vote, for all below you. */
+  /** Parent to child: requests the vote of the whole subtree. */
   | { readonly type: 'PREPARE' }
   /** Child to parent: the vote of the whole subtree. */
   | { readonly type: 'VOTE'; readonly yes: boolean }
   /** The decision, from the parent, or from a site that was asked. */
   | { readonly type: 'COMMIT' }
   | { readonly type: 'ABORT' }
-  /** Child to parent: the decision is on my disk. */
+  /** Child to parent: the decision is durable. */
   | { readonly type: 'ACK' }
   /** A site in doubt to its parent, or to all under cooperative termination. */
   | { readonly type: 'INQUIRE' };

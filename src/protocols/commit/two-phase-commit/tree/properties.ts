@@ -1,4 +1,4 @@
-/** What tree two-phase commit promises beside the properties of all atomic commitment, and when it may wait. */
+/** The properties specific to tree two-phase commit, and when a run is legitimately blocked. */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../../model/system/property.ts';
 import { type CommitView, reaches } from '../../properties.ts';
@@ -17,7 +17,7 @@ export const termination = alwaysPossible<CommitView>(
 /** Every site that is up has decided, and a parent waits only for children that it cannot reach. */
 export const settled = (view: CommitView): boolean => allDecided(view) && !someParentWaits(view);
 
-/** Why sites may rightly wait. */
+/** Why sites are legitimately blocked. */
 export const blocked = (view: CommitView): string | undefined =>
   someParentWaits(view) ? undefined : blockedInDoubt(view);
 

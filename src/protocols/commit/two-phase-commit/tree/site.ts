@@ -20,9 +20,9 @@ export interface SiteInput {
   readonly parent: readonly Address[];
   /** None for a leaf. */
   readonly children: readonly Address[];
-  /** Whom it asks when in doubt. */
+  /** The sites that it inquires of when in doubt. */
   readonly asks: readonly Address[];
-  /** What the log says after a crash; absent at the first start. */
+  /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: {
     readonly found: 'prepared' | 'commit' | 'abort' | 'none';
     readonly notify: readonly Address[];
@@ -40,7 +40,7 @@ export interface SiteContext extends Omit<SiteInput, 'recovered'> {
   readonly found: 'prepared' | 'commit' | 'abort' | 'none' | 'fresh';
 }
 
-/** CAN_COMMIT and CANNOT_COMMIT are the answer of the site's own resources: a choice. */
+/** CAN_COMMIT and CANNOT_COMMIT are a nondeterministic choice: the result of the site's local work. */
 type Event =
   | Received<Message>
   | { readonly type: 'BEGIN' }
@@ -83,7 +83,7 @@ export const site = setup({
     countNo: assign({
       no: ({ context, event }) => including(context.no, senderOf(event), context.children),
     }),
-    /** Force before send: the vote promises what the record remembers. */
+    /** Persisted before the vote is sent, so that the promise survives a crash. */
     forcePrepared: emit(write({ record: 'prepared' as const }, 'forced')),
     voteYes: emit(({ context }) => send(context.parent, { type: 'VOTE', yes: true })),
     voteNo: emit(({ context }) => send(context.parent, { type: 'VOTE', yes: false })),
@@ -106,7 +106,7 @@ export const site = setup({
     markAbort: emit(mark('decided', { decision: 'abort' })),
     returnCommit: emit(mark('returned', { decision: 'commit' })),
     returnAbort: emit(mark('returned', { decision: 'abort' })),
-    /** Its own record answers for it from now on, so the parent need not wait for the subtree (R*). */
+    /** It acknowledges once its own record is durable, so the parent need not wait for the subtree (R*). */
     acknowledgeCommit: emit(({ context }) => send(context.parent, { type: 'ACK' })),
     acknowledgeAbort: emit(({ context }) => send(context.parent, { type: 'ACK' })),
     sendCommit: emit(({ context }) => send(context.awaiting, { type: 'COMMIT' })),
@@ -134,7 +134,7 @@ export const site = setup({
   }),
   initial: 'starting',
   states: {
-    /** After a restart the log alone says what to do: a decision is sent until all children have it. */
+    /** Recovery depends only on the log. A decision is resent until all children have acknowledged it. */
     starting: {
       always: [
         { guard: 'foundPrepared', target: 'prepared', actions: ['markVotedYes', 'markUncertain'] },
@@ -153,15 +153,15 @@ export const site = setup({
           target: 'aborted',
           actions: ['markAbort', 'awaitAllButNoVoters', 'acknowledgeAbort'],
         },
-        /** Cooperative termination: a site that has not voted aborts now, and answers so. */
+        /** Cooperative termination: a site that has not voted aborts, and responds with ABORT. */
         INQUIRE: { target: 'aborted', actions: ['markAbort', 'awaitAllButNoVoters', 'tellAbort'] },
       },
-      /** Before voting it may abort alone. */
+      /** Before it votes, it may abort unilaterally. */
       after: {
         patience: { target: 'aborted', actions: ['markAbort', 'awaitAllButNoVoters'] },
       },
     },
-    /** The children are asked, and so are its own resources. */
+    /** Collects the votes of the children and the result of its own local work. */
     collecting: {
       always: [
         {
@@ -203,7 +203,7 @@ export const site = setup({
         INQUIRE: [
           /** A child in doubt waits for the others as this site does. */
           { guard: 'isFromChild' },
-          /** The root may not abort for the asking: its timer decides. */
+          /** The root does not abort on an inquiry, only on its timeout. */
           { guard: 'isRoot' },
           {
             target: 'aborted',
@@ -222,7 +222,7 @@ export const site = setup({
         ],
       },
     },
-    /** In doubt, and all below it too: it has promised to commit for them. */
+    /** In doubt, like its whole subtree, for which it has voted yes. */
     prepared: {
       on: {
         COMMIT: {
@@ -239,7 +239,7 @@ export const site = setup({
           target: 'aborted',
           actions: ['markCertain', 'awaitChildren', 'forceAbort', 'markAbort', 'acknowledgeAbort'],
         },
-        /** The vote was lost, or this is a copy: say it again. */
+        /** The vote was lost or this is a duplicate, so it votes again. */
         PREPARE: { actions: 'voteYes' },
       },
       after: {
@@ -276,11 +276,11 @@ export const site = setup({
     aborted: {
       initial: 'telling',
       on: {
-        /** The client comes after the crash that ended the transaction. */
+        /** The client's request arrives after a crash has already aborted the transaction. */
         BEGIN: { actions: 'returnAbort' },
         ABORT: { actions: 'acknowledgeAbort' },
         ACK: { actions: 'countAcknowledgement' },
-        /** A request that arrives later gets no; it never re-opens the transaction. */
+        /** A late request gets a no vote; it never reopens the transaction. */
         PREPARE: { actions: 'voteNo' },
         VOTE: { guard: 'isYes', actions: 'tellAbort' },
         INQUIRE: { actions: 'tellAbort' },

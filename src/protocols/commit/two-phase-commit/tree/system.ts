@@ -30,7 +30,7 @@ function treeOf(sites: number, fanOut: number) {
   return { parentOf, childrenOf, depthOf, heightOf };
 }
 
-/** What the log says. A decision whose `end` is there has been acknowledged by all children. */
+/** Recovers the state from the log. A decision with an `end` record has been acknowledged by all children. */
 function found(records: readonly SiteRecord[]): NonNullable<SiteInput['recovered']> {
   const isOver = records.some(({ record }) => record === 'end');
   for (const one of records)
@@ -79,7 +79,7 @@ export const treeCommit = defineSystem({
       return defineProcess({
         machine: site,
         input,
-        // Requests come later down the tree, votes and decisions later the higher it is.
+        // Timeouts depend on the depth: requests reach lower sites later, and votes reach higher sites later.
         delays: {
           patience: constant(150 + 50 * depthOf(place)),
           voteTimeout: constant(100 * Math.max(1, heightOf(place))),
