@@ -222,6 +222,36 @@ describe('one error, at the state to change, with mocks', () => {
       }),
     ],
     [
+      'missing-compensation',
+      'AcquireLock',
+      machine({ AcquireLock: task('Work'), Work: task(null) }),
+    ],
+    [
+      'missing-catch',
+      'BookCar',
+      machine({
+        BookCar: task('BookRoom'),
+        BookRoom: task('ChargeCard', caught('CancelRoom')),
+        ChargeCard: task(null, caught('RefundCard')),
+        RefundCard: task('CancelRoom'),
+        CancelRoom: task('CancelCar'),
+        CancelCar: task('Failed'),
+        Failed,
+      }),
+    ],
+    [
+      'unbounded-wait',
+      'Ask',
+      machine(
+        {
+          Large: choice({ Condition: '{% $states.input.order.total > 100 %}' }, 'Ask', 'Done'),
+          Ask: task(null, callback),
+          Done,
+        },
+        { QueryLanguage: 'JSONata' },
+      ),
+    ],
+    [
       'wait-exceeds-timeout',
       'Pause',
       machine({ Pause: { Type: 'Wait', Seconds: 60, End: true } }, { TimeoutSeconds: 10 }),
@@ -283,6 +313,23 @@ describe('no error', () => {
         Failed,
       }),
     ],
+    ...[`$states.input.hotel = true`, '$hotel'].map((condition): [string, object] => {
+      const rule = { Condition: `{% ${condition} %}` };
+      const keep = { Output: '{% $states.input %}' };
+      const states = {
+        Wanted: choice(rule, 'BookHotel', 'Fly'),
+        BookHotel: task('Fly', keep),
+        Fly: task(null, caught('Booked', 'States.ALL', keep)),
+        Booked: choice(rule, 'CancelHotel', 'Failed'),
+        CancelHotel: task('Failed'),
+        Failed,
+      };
+      const Begin = { Type: 'Pass', Assign: { hotel: true }, Next: 'Wanted' };
+      return [
+        `two Choices on ${condition}`,
+        machine({ Begin, ...states }, { QueryLanguage: 'JSONata' }),
+      ];
+    }),
     [
       'a Catch that keeps the input',
       machine({

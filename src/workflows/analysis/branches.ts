@@ -6,6 +6,7 @@ import { ruleHolds } from '../data/choices.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import type { Step } from '../data/paths.ts';
 import { type Graph, loopsOf, type Node } from '../semantics/graph.ts';
+import { comparisonIn } from './conditions.ts';
 import { type DataFlow, definiteSteps, MissingField } from './data-flow.ts';
 import { insert, lookup, type Origin, type Sample, type Shape } from './shapes.ts';
 
@@ -65,6 +66,8 @@ export class Branches {
       }));
     if (!this.#graph.hasData) return every();
     const input = flow.effectiveInput(node, raw);
+    // JSONata maps a field over the items of an array.
+    if (node.isQuery && JSON.stringify(input).includes('"array"')) return every();
     const variables = new Map<string, Variable>();
     for (const atom of rules.flatMap(atomsOf))
       variables.set(keyOf(atom), this.#variable(atom, input));
@@ -144,7 +147,13 @@ export class Branches {
   }
 }
 
-const rulesOf = ({ definition }: Node) => (definition.Choices ?? []) as readonly JsonObject[];
+const rulesOf = ({ definition }: Node): readonly JsonObject[] =>
+  ((definition.Choices ?? []) as readonly JsonObject[]).map((rule) => {
+    const comparison = comparisonIn(rule.Condition);
+    return comparison === undefined
+      ? rule
+      : { ...comparison, ...(rule.Output !== undefined && { Output: rule.Output }) };
+  });
 
 function atomsOf(rule: JsonObject): readonly JsonObject[] {
   const parts = rule.And ?? rule.Or ?? (isObject(rule.Not) ? [rule.Not] : undefined);

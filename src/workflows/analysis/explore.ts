@@ -3,6 +3,7 @@
  * its ends are sent to the parent as events. Retry counters are not part of a vertex: a failure that a Retrier matches has
  * one edge to the next attempt, and one on which it recurs until the retries are exhausted.
  */
+import { postorder } from '../semantics/cycles.ts';
 import type { Failure } from '../semantics/errors.ts';
 import { type Node, nodeOf } from '../semantics/graph.ts';
 import type { Thread, WorkflowEvent } from '../semantics/protocol.ts';
@@ -56,6 +57,7 @@ class Exploration {
     this.result = {
       vertices: this.#vertices,
       initial: initial as Vertex,
+      postorder: postorder(this.#vertices, ({ out }) => out.map(({ to }) => to)),
       isComplete: this.#isComplete,
       widened: this.#widened,
     };

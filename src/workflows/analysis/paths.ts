@@ -1,5 +1,4 @@
 /** The graph of all paths through a workflow, and searches in it. */
-import { postorder } from '../semantics/cycles.ts';
 import type { Failure } from '../semantics/errors.ts';
 import type { Node } from '../semantics/graph.ts';
 import type { Move } from './abstract.ts';
@@ -50,6 +49,8 @@ export interface Edge {
 export interface PathGraph {
   readonly vertices: readonly Vertex[];
   readonly initial: Vertex;
+  /** In this order, one backward pass solves a data-flow problem without loops. */
+  readonly postorder: readonly Vertex[];
   /** False if the budget ran out. */
   readonly isComplete: boolean;
   /** States at which the data have too many shapes, and count as unknown. */
@@ -119,16 +120,14 @@ export function simplestPath(
  * gets the value at the target of the edge.
  */
 export function solve(
-  { vertices }: PathGraph,
+  { vertices, postorder }: PathGraph,
   direction: 'forward' | 'backward',
   transfer: (edge: Edge, value: bigint) => bigint,
   initial: (vertex: Vertex) => bigint = () => 0n,
 ): readonly bigint[] {
   const isForward = direction === 'forward';
   const values = vertices.map(initial);
-  // In this order, one pass solves a graph without loops.
-  const order = postorder(vertices, ({ out }) => out.map(({ to }) => to));
-  if (isForward) order.reverse();
+  const order = isForward ? postorder.toReversed() : postorder;
   const isStale = vertices.map(() => true);
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;

@@ -252,12 +252,11 @@ export class CompensationRule {
     );
     const leak = handled ?? own[0];
     if (leak === undefined) return [];
-    const isSaga = this.#context.compensations.of.size > 0;
     const finding = findingOf('missing-compensation', {
       states: [task.name, leak.edge.node.name],
       what: `no task compensates ${task.name}: ${causeOf(leak)}, its effect stays`,
       fix: `add a task that reverses ${task.name} to the error path, or name it under "compensations" in the config file`,
-      severity: handled !== undefined && (isSaga || !holdsResource(task)) ? 'error' : 'warning',
+      severity: handled !== undefined || holdsResource(task) ? 'error' : 'warning',
     });
     const witness = () => this.#holdings.witness(task, leak.edge, leak.ending);
     return [

@@ -30,14 +30,14 @@ const textOf = cached(({ name }) => wordsOf(name).join(' '));
 
 export const isReadOnly = cached((node) => {
   if (/"Method":"(GET|HEAD)"/.test(requestOf(node))) return true;
-  return isReadingVerb((callOf(node)?.words ?? wordsOf(node.name))[0]);
+  return !holdsResource(node) && isReadingVerb((callOf(node)?.words ?? wordsOf(node.name))[0]);
 });
 
 /** It sends a message, which cannot be compensated. */
 export const isNotification = cached((node) =>
   /^(sns|ses|sesv2|sqs|events|eventbridge|logs|cloudwatch)$/.test(callOf(node)?.service ?? '')
     ? /^(publish|send|put|emit)$/.test(callOf(node)?.words[0] ?? '')
-    : /notif|\be ?mail|\b(sms|alerts?|message|log|slack|metrics?)\b/.test(textOf(node)),
+    : /notif|\be ?mail|\b(emit|sms|alerts?|message|log|slack|metrics?)\b/.test(textOf(node)),
 );
 
 /** It sends a message, or records that something has failed. */
@@ -71,8 +71,10 @@ export const needsCompensation = (node: Node): boolean =>
 
 /** Its effect is meant to be reversed on every path. */
 export const holdsResource = (node: Node): boolean =>
-  /^(acquire|lock)\b/.test(textOf(node)) ||
-  (callOf(node)?.service === 'elasticmapreduce' && callOf(node)?.words.join() === 'create,cluster');
+  /^(ac?quire|lock)\b|^(get|obtain|take) (\w+ )?lock$/.test(textOf(node)) ||
+  (callOf(node)?.service === 'elasticmapreduce' &&
+    callOf(node)?.words.join() === 'create,cluster' &&
+    !/AutoTermination|WhenNoSteps":false/.test(requestOf(node)));
 
 const idempotencyKey =
   /"(ClientToken|ClientRequestToken|Idempotenc[ey][\w-]*|MessageDeduplicationId|ConditionExpression)(\.\$)?":(?!"States\.UUID|"\{% *\$uuid)/i;

@@ -14,7 +14,6 @@ import { type Candidate, listed, namesOf, type RuleContext } from './context.ts'
 import { duplicateEffects } from './duplicates.ts';
 import { isIdempotent } from './effects.ts';
 import {
-  missingCatches,
   missingDefaults,
   overlongWaits,
   unboundedWaits,
@@ -22,6 +21,7 @@ import {
   unreachableStates,
 } from './handlers.ts';
 import { loopFindings } from './loops.ts';
+import { missingCatches, uncaughtSteps } from './missing-catches.ts';
 import { missingFields } from './missing-fields.ts';
 import { swallowedErrors } from './swallowed.ts';
 import { compensationsOf, normalStates } from './undo.ts';
@@ -77,7 +77,7 @@ export function workflowFindings(
     });
   const maxWitnesses = Math.max(3, Math.floor(witnessBudget / distinct));
   const findings = candidates.map((candidate, index) =>
-    index < maxWitnesses ? withWitness(candidate, definition, machine) : candidate.finding,
+    index < maxWitnesses ? withWitness(candidate, machine) : candidate.finding,
   );
   return {
     findings: [...translated, ...findings],
@@ -111,6 +111,7 @@ function candidatesOf(context: RuleContext): readonly Candidate[] {
     ...overlongWaits(context).filter(isNew),
     ...uncaughtTimeouts(context).filter(isNew),
     ...missingCatches(context).filter(isNew),
+    ...uncaughtSteps(context).filter(isNew),
     ...swallowedErrors(context),
     ...loopFindings(context),
     ...unreachableStates(context),
@@ -121,7 +122,6 @@ function candidatesOf(context: RuleContext): readonly Candidate[] {
 /** Mocks are only attached after the executor has shown the defect with them. */
 function withWitness(
   { finding, witness, isShownBy }: Candidate,
-  definition: MachineDefinition,
   machine: AbstractMachine,
 ): Finding {
   const edges = witness?.();
@@ -130,14 +130,24 @@ function withWitness(
   const { mocks, input } = reproduction;
   if (!machine.graph.hasData) return { ...finding, story, path };
   const limit = 500 + 20 * edges.length;
-  const execution = executeUpTo(limit, definition, {
+  const execution = executeUpTo(limit, machine.graph, {
     input,
     services: mockedServices(mocks, 'mocks'),
   });
   const isCutOff = execution.events.length >= limit;
   const isReproduced =
     (!isCutOff || finding.rule === 'infinite-loop') && isShownBy?.(execution) === true;
-  return { ...finding, story, path, ...(isReproduced && { reproduction }) };
+  if (isReproduced) return { ...finding, story, path, reproduction };
+  const isDoubtful =
+    finding.severity === 'error' && finding.kind === 'half done' && hingesOnVariables(edges);
+  return { ...finding, story, path, ...(isDoubtful && { severity: 'warning' }) };
+}
+
+/** Whether a Choice on variables, which are not tracked, decides the outcome after the last fault. */
+function hingesOnVariables(edges: readonly Edge[]): boolean {
+  const rules = edges.findLast(({ node, fault }) => node.type === 'Choice' || fault !== undefined)
+    ?.node.definition.Choices;
+  return /\$(?!states\b)[A-Za-z_]\w*\b(?!\()/.test(JSON.stringify(rules ?? null));
 }
 
 function coverageOf(

@@ -2,19 +2,9 @@
 import { type Edge, simplestPath } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
-import { type Failure, handlerFor, otherError } from '../semantics/errors.ts';
-import {
-  handlerLevels,
-  lineage,
-  type Machine,
-  type Node,
-  nodeOf,
-  nodesWithin,
-  successorsOf,
-  targetsOf,
-} from '../semantics/graph.ts';
-import { type Candidate, countOf, groupBy, listed, namesOf, type RuleContext } from './context.ts';
-import { doesWork, isCleanup } from './effects.ts';
+import { type Failure, handlerFor } from '../semantics/errors.ts';
+import { handlerLevels, lineage, type Node, nodeOf, targetsOf } from '../semantics/graph.ts';
+import { type Candidate, groupBy, listed, namesOf, type RuleContext } from './context.ts';
 import { reachableStates } from './undo.ts';
 
 /** A path from the start through an edge. */
@@ -26,14 +16,17 @@ export const through =
   };
 
 /** The first matching edge of each state. */
-const firstEdges = ({ edges }: RuleContext, matches: (edge: Edge) => boolean): readonly Edge[] =>
+export const firstEdges = (
+  { edges }: RuleContext,
+  matches: (edge: Edge) => boolean,
+): readonly Edge[] =>
   [...groupBy(edges.filter(matches), ({ node }) => node).values()].map(([first]) => first as Edge);
 
-const isCaught = (node: Node, failure: Failure): boolean =>
+export const isCaught = (node: Node, failure: Failure): boolean =>
   handlerLevels(node).some(({ catchers }) => handlerFor(catchers, failure) >= 0);
 
 /** Whether a distributed Map around the state goes on, or handles it, when an item fails. */
-const isContained = (node: Node): boolean =>
+export const isContained = (node: Node): boolean =>
   lineage(node).some(
     (one) =>
       one !== node &&
@@ -122,72 +115,6 @@ export function uncaughtTimeouts(context: RuleContext): readonly Candidate[] {
     };
   });
 }
-
-/** A state without a Catch among states that all send their errors to a handler. */
-export function missingCatches(context: RuleContext): readonly Candidate[] {
-  const { graph, normal } = context;
-  const failure: Failure = { kind: 'task', error: otherError };
-  const failing = new Map(
-    firstEdges(
-      context,
-      (edge) =>
-        edge.failure !== undefined &&
-        edge.isRetry !== true &&
-        edge.fault !== 'data' &&
-        edge.node.type !== 'Choice',
-    ).map((edge) => [edge.node, edge]),
-  );
-  const machines: readonly Machine[] = [
-    graph,
-    ...[...graph.all.values()].flatMap((node) => node.machines),
-  ];
-  return machines.flatMap(({ nodes }) => {
-    const steps = nodes.filter((node) => normal.has(node) && doesWork(node) && failing.has(node));
-    const bare = steps.filter((node) => node.catchers.length === 0);
-    const handlers = groupBy(
-      steps,
-      ({ catchers }) => catchers[handlerFor(catchers, failure)]?.next,
-    );
-    handlers.delete(undefined);
-    const [handler, users = []] =
-      [...handlers].sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
-    if (handler === undefined || bare.length > 2 || users.length < bare.length) return [];
-    const after = [
-      ...reachableFrom([nodeOf(graph, handler)], (node) =>
-        successorsOf(node).map((name) => nodeOf(graph, name)),
-      ),
-    ];
-    const tasks = nodesWithin({ start: handler, nodes: after }).filter(
-      ({ type }) => type === 'Task',
-    );
-    // A handler that resumes the work, or does it another way, belongs to the steps that use it.
-    const endsInFailure = after.some(({ type }) => type === 'Fail');
-    if (after.some((node) => doesWork(node) && (normal.has(node) || !endsInFailure))) return [];
-    return (
-      bare
-        .filter((node) => !isCaught(node, failure) && !isContained(node))
-        // Before the first step there is nothing to clean up.
-        .filter((node) => node !== firstOf(normal, steps) || !tasks.some(isCleanup))
-        .map((node): Candidate => {
-          const finding = findingOf('missing-catch', {
-            states: [node.name],
-            what: `if ${node.name} fails, ${handler} does not run, although ${listed(namesOf(users), 3)} ${users.length > 1 ? 'send their' : 'sends its'} errors there`,
-            fix: `add a Catch for States.ALL to ${node.name} that leads to ${handler}`,
-            severity: tasks.length === 0 ? 'note' : bare.length === 1 ? 'error' : 'warning',
-          });
-          const witness = through(context, failing.get(node) as Edge);
-          return {
-            finding,
-            witness,
-            isShownBy: (execution) => countOf(execution, node, 'Failed') > 0,
-          };
-        })
-    );
-  });
-}
-
-const firstOf = (order: ReadonlySet<Node>, nodes: readonly Node[]): Node | undefined =>
-  [...order].find((node) => nodes.includes(node));
 
 /** `leftBy` gives the tasks that stay uncompensated after an edge. */
 export function missingDefaults(

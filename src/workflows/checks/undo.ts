@@ -82,11 +82,13 @@ export function compensationsOf(
     if (areAlternatives(task, undo)) return;
     if (!reachable.has(undo) || leadsTo(graph, task, [undo])) add(task, undo);
   };
-  for (const [name, undos] of namedCompensations(tasks.map((task) => task.name)))
-    for (const undo of undos) infer(nodeOf(graph, name), nodeOf(graph, undo));
   const calls = tasks.filter((task) => callOf(task) !== undefined);
-  for (const undo of calls.filter((one) => !used.has(one)))
+  for (const undo of calls)
     for (const task of calls) if (reversesCall(undo, task, !normal.has(undo))) infer(task, undo);
+  const byAction = new Set(used);
+  for (const [name, undos] of namedCompensations(tasks.map((task) => task.name)))
+    for (const undo of undos.map((one) => nodeOf(graph, one)))
+      if (!byAction.has(undo)) infer(nodeOf(graph, name), undo);
 
   const guessed = new Set<Node>();
   const unpaired = tasks.filter((one) => isCleanup(one) && !isNotification(one) && !used.has(one));

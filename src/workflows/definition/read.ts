@@ -160,7 +160,8 @@ function refuseTitle(text: string, file: string): void {
   const lines = text.trimEnd().split(/\r?\n/);
   const start = lines.findIndex((line) => line.trimStart().startsWith('{'));
   const title = lines.findIndex((line) => line.trim() !== '');
-  if (start > title && lines.at(-1)?.endsWith('}') === true)
+  const isYaml = lines.slice(0, start).filter((line) => /^\s*[\w-]+:(\s|$)/.test(line)).length > 1;
+  if (start > title && !isYaml && lines.at(-1)?.endsWith('}') === true)
     throw new UserMistake(
       `${file}, line ${title + 1}: "${lines[title]?.trim().slice(0, 40)}" stands before the definition, which begins with { in line ${start + 1}; take it out`,
     );

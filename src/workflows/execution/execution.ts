@@ -5,7 +5,7 @@ import { validateOptions } from '../../model/data/fields.ts';
 import type { Chance } from '../data/intrinsics.ts';
 import type { Json, JsonObject } from '../data/json.ts';
 import type { MachineDefinition } from '../definition/types.ts';
-import { graphOf, yearSeconds } from '../semantics/graph.ts';
+import { type Graph, graphOf, yearSeconds } from '../semantics/graph.ts';
 import { Agenda } from './agenda.ts';
 import { errorDetails } from './errors.ts';
 import { Executor } from './executor.ts';
@@ -49,13 +49,13 @@ export function execute(definition: MachineDefinition, options: ExecutionOptions
     startMs: true,
     name: true,
   });
-  return executeUpTo(Number.POSITIVE_INFINITY, definition, options);
+  return executeUpTo(Number.POSITIVE_INFINITY, graphOf(definition), options);
 }
 
 /** Fails the execution when its history has `eventLimit` events, as the service does at its own limit. */
 export function executeUpTo(
   eventLimit: number,
-  definition: MachineDefinition,
+  graph: Graph,
   options: ExecutionOptions,
 ): ExecutionResult {
   const {
@@ -65,7 +65,6 @@ export function executeUpTo(
     startMs = Date.UTC(2026, 0, 1),
     name = 'execution',
   } = options;
-  const graph = graphOf(definition);
   const agenda = new Agenda();
   const events: HistoryEvent[] = [];
   const isDistributed = [...graph.all.values()].some((node) => node.isDistributed);
