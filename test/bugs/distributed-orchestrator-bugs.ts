@@ -1,8 +1,16 @@
 /** Mistakes of orchestrators that take turns, each a small change of one rule. */
+import { assign } from 'xstate';
 import type { Fault } from '../../src/index.ts';
+import type { OrchestratorContext } from '../../src/patterns/index.ts';
+import { entriesOf, tableOf } from '../../src/patterns/services/table.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 const question = { parameters: {}, scope: { crashes: 0 } } as const;
+
+/** Takes the place of the first action of a recovery. */
+const forgetEvents = assign(({ context }: { readonly context: OrchestratorContext }) => ({
+  flows: tableOf(entriesOf(context.flows).map(([flow, at]) => [flow, { ...at, unheard: [] }])),
+})) as never;
 
 export const bugs: readonly PlantedBug[] = [
   {
@@ -10,7 +18,7 @@ export const bugs: readonly PlantedBug[] = [
     mutation:
       'Who takes over does not play back what was answered, and the race has another winner.',
     source: 'own',
-    variation: { provide: { 'orchestrator-desk': { guards: { canPlay: () => false } } } },
+    variation: { provide: { 'orchestrator-desk': { actions: { noteRecovery: forgetEvents } } } },
     breaks: ['every step once'],
     ...question,
   },
