@@ -84,14 +84,14 @@ test('the page says what the checker answers about agreement by commitment', () 
     { coordination: '3pc', timing: 'asynchronous', crashes: 0 },
   ] as const;
   const rows = questions.map(({ coordination, timing, crashes }) => {
-    const { verdict, distinct, properties } = check(distributedOrchestratorSmall as AnySystem, {
+    const { verdict, properties } = check(distributedOrchestratorSmall as AnySystem, {
       ...{ parameters: { coordination }, timing, scope: { crashes } },
     });
     const violated = properties.filter((one) => one.verdict === 'violated');
-    const found = verdict === 'holds' ? distinct : violated.map(({ name }) => name).join(', ');
+    const found = violated.map(({ name }) => name).join(', ') || 'nothing';
     return [coordination, timing, crashes, verdict, found];
   });
-  const head = ['coordination', 'timing', 'crashes', 'verdict', 'states, or what is violated'];
+  const head = ['coordination', 'timing', 'crashes', 'verdict', 'what is violated'];
   expectGenerated(page, 'commitment-checks', markdownTable(head, rows));
 });
 
