@@ -67,7 +67,8 @@ export async function findingsCommand(
     const seconds = Number.isFinite(longest?.seconds) ? longest?.seconds : null;
     return jsonDocument({
       ...report,
-      refused,
+      // Only a plan with several state machines has one to report and others that cannot be read.
+      ...(refused.length > 0 && { refused }),
       skipped,
       failOn,
       ...(longest && { longest: { ...longest, seconds } }),
