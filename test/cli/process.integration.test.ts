@@ -78,7 +78,8 @@ describe('the process', () => {
        });`,
     );
     const ran = await start(['run', path, '--seed', '1', '--json']);
-    expect({ code: ran.code, err: ran.err }).toEqual({ code: 0, err: '' });
+    // The system has no properties, so the verdict is unknown.
+    expect({ code: ran.code, err: ran.err }).toEqual({ code: 3, err: '' });
     expect(JSON.parse(ran.out)).toMatchObject({ outcome: 'recovered', virtualMs: 30 });
     const checked = await start(['check', path, '--json']);
     expect({ code: checked.code, err: checked.err }).toEqual({ code: 0, err: '' });
