@@ -1,4 +1,5 @@
 /** `run --parts` and `merge`: the same bytes however the runs are divided, in any order, with interruptions. */
+import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -159,4 +160,25 @@ describe('the parts of many runs', () => {
     expect(code).toBe(2);
     expect(err).toContain(says);
   });
+});
+
+test('a folder of 0.1.0 is continued only if its blocks can be reproduced', async () => {
+  await make('old', '--shard 1/3');
+  const { code: _, ...header } = JSON.parse(filesIn('old')['runs.json'] ?? '');
+  const text = `${JSON.stringify({ ...header, release: '0.1.0' })}\n`;
+  folder.write('old/runs.json', text);
+  const of = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  const block = { ...JSON.parse(filesIn('old')['block-000000.json'] ?? ''), of };
+
+  folder.write('old/block-000000.json', JSON.stringify({ ...block, digest: '0'.repeat(16) }));
+  const before = filesIn('old');
+  expect(await make('old')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('could not be reproduced'),
+  });
+  expect(filesIn('old')).toEqual(before);
+
+  folder.write('old/block-000000.json', JSON.stringify(block));
+  await make('old');
+  expect(JSON.parse(await merged('old'))).toMatchObject({ runs: 2010, verdict: 'violated' });
 });

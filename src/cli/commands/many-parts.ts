@@ -1,11 +1,18 @@
 /** `run --runs N --parts DIR`: computes blocks of runs and writes their summaries to files, for `merge`. */
 import { type AnySystem, UserMistake } from '../../index.ts';
 import { release } from '../../model/release.ts';
-import { blockOf, blockSize, questionOf, type Slice, Total } from '../../statistics/index.ts';
+import {
+  type Block,
+  blockOf,
+  blockSize,
+  questionOf,
+  type Slice,
+  Total,
+} from '../../statistics/index.ts';
 import { codeFingerprint } from '../arguments/code-fingerprint.ts';
 import { situationArguments } from '../arguments/run-situation.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
-import { openParts, type Parts } from '../files/part-files.ts';
+import { openParts, type Parts, type PartsHeader } from '../files/part-files.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { partsJson, partsText } from '../output/parts-output.ts';
@@ -50,31 +57,35 @@ export async function partsCommand(
   const blocks = blocksOf(shard, question.asked);
   const present = new Set(await parts.present());
   const missing = blocks.filter((block) => !present.has(block));
-  const line = progressLine(
-    missing.reduce((sum, one) => sum + runsIn(one, question.asked), 0),
-    json,
-    io,
-  );
-  const finished = blockWriter(parts);
-  try {
-    const slices = missing.flatMap((block) => slicesIn(block, question.asked));
-    await makeSlices(
-      {
-        system,
-        typed: named.typed,
-        options,
-        workers,
-        parts: slices,
-        progress: async (slice) => {
-          line.progress(slice);
-          await finished(slice);
-        },
-      },
-      io,
-    );
-  } finally {
-    line.end();
+  const compute = async (numbers: readonly number[], onBlock: Parts['write']): Promise<void> => {
+    const runs = numbers.reduce((sum, one) => sum + runsIn(one, question.asked), 0);
+    const line = progressLine(runs, json, io);
+    const collect = blockCollector(parts.header, onBlock);
+    const slices = numbers.flatMap((block) => slicesIn(block, question.asked));
+    const progress = async (slice: Slice): Promise<void> => {
+      line.progress(slice);
+      await collect(slice);
+    };
+    try {
+      await makeSlices(
+        { system, typed: named.typed, options, workers, parts: slices, progress },
+        io,
+      );
+    } finally {
+      line.end();
+    }
+  };
+  if (parts.header.code === undefined) {
+    const verified = new Set<number>();
+    await compute([...present], async (block, content) => {
+      if (isSameBlock(await parts.read(block), content)) verified.add(block);
+    });
+    if (verified.size < present.size)
+      throw new UserMistake(
+        `${given.parts} was written by version ${parts.header.release}, and its runs could not be reproduced with today's code; name another folder`,
+      );
   }
+  await compute(missing, parts.write);
   const asked = blocks.reduce((sum, block) => sum + runsIn(block, question.asked), 0);
   const total = new Total({ ...question, asked }, properties);
   const there = new Set(await parts.present());
@@ -115,9 +126,17 @@ function slicesIn(block: number, asked: number): readonly Part[] {
   }));
 }
 
-/** Collects the slices of each block, and writes the block when they are complete. */
-function blockWriter({ header, write }: Parts): (slice: Slice) => Promise<void> {
-  const { question, properties } = header;
+function isSameBlock(stored: Block, repeated: Block): boolean {
+  const results = ({ digest, verdicts, outcomes, properties, violations }: Block): string =>
+    JSON.stringify([digest, verdicts, outcomes, properties, violations]);
+  return results(stored) === results(repeated);
+}
+
+/** Collects the slices of each block, and passes the block on when they are complete. */
+function blockCollector(
+  { question, properties }: PartsHeader,
+  onBlock: Parts['write'],
+): (slice: Slice) => Promise<void> {
   const open = new Map<number, Slice[]>();
   return async (slice) => {
     const block = Math.floor(((slice.runs[0]?.index ?? 1) - 1) / blockSize);
@@ -126,6 +145,6 @@ function blockWriter({ header, write }: Parts): (slice: Slice) => Promise<void> 
     const runs = slices.reduce((sum, one) => sum + one.runs.length, 0);
     if (runs < runsIn(block, question.asked)) return;
     open.delete(block);
-    await write(block, blockOf(slices, properties));
+    await onBlock(block, blockOf(slices, properties));
   };
 }

@@ -26,7 +26,7 @@ export interface PartsHeader {
   /** The system as it was typed, and the hash of its module, if it has one. */
   readonly typed: string;
   readonly module?: string;
-  /** Absent in folders of 0.1.0. */
+  /** Absent in folders of 0.1.0. Their blocks have to be repeated to show that the code still gives the same runs. */
   readonly code?: CodeFingerprint;
   readonly options: ManyOptions;
   readonly question: ManyQuestion;
@@ -84,6 +84,7 @@ export async function readParts(folder: string, place: Place): Promise<Parts> {
 
 function assertSameRuns(folder: string, there: PartsHeader, here: PartsHeader): void {
   for (const key of ['release', 'typed', 'options', 'situation'] as const) {
+    if (key === 'release' && there.code === undefined) continue;
     const [one, other] = [there[key], here[key]].map((value) => JSON.stringify(value) ?? 'none');
     if (one === other) continue;
     const options = Object.keys({ ...there.options, ...here.options }) as (keyof ManyOptions)[];
@@ -98,7 +99,7 @@ function assertSameRuns(folder: string, there: PartsHeader, here: PartsHeader): 
       `${folder} holds parts of other runs: ${what} is ${shown(old)} there and ${shown(asked)} here; name another folder`,
     );
   }
-  const changed = here.code && changedCode(there.code ?? {}, here.code);
+  const changed = here.code && there.code && changedCode(there.code, here.code);
   if (changed !== undefined)
     throw new UserMistake(
       `${folder} holds parts of other runs: ${changed === 'system' ? `${here.typed} or a file that it uses` : 'the code of Counterpoint or the version of XState'} has changed since; name another folder`,

@@ -199,7 +199,7 @@ describe('a retry', () => {
     [{ totalTime: 100 }, 'totalTime is no distribution'],
     [{ backoff: { kind: 'fibonacci', ms: 1 } }, 'backoff.kind is "fibonacci"'],
     [{ backoff: { kind: 'constant', ms: -1 } }, 'backoff.ms is -1'],
-    [{ backoff: { kind: 'decorrelated', ms: 1, factor: 3 } }, 'no option "backoff.factor"'],
+    [{ backoff: { kind: 'decorrelated', ms: 1, factor: 3 } }, 'unknown option "backoff.factor"'],
     [{ backoff: { kind: 'exponential', ms: 1, factor: 0.5 } }, 'backoff.factor is 0.5'],
     [{ backoff: { kind: 'exponential', ms: 1, jitter: 'half' } }, 'backoff.jitter is "half"'],
     [{ budget: { kind: 'share', ratio: 2, floor: 0 } }, 'budget.ratio is 2'],
