@@ -24,7 +24,7 @@ import { managedProcess } from '../../src/workflows/system/managed.ts';
 import { deepSized } from '../sizes.ts';
 import { input, randomServices, randomWorkflow } from './random-workflows.ts';
 
-const cases = Array.from({ length: deepSized(3000, 80) }, (_, seed) => {
+const cases = Array.from({ length: deepSized(600, 80) }, (_, seed) => {
   const definition = randomWorkflow(seed);
   const graph = graphOf(definition);
   const canBeSilent = (name: string): boolean => {

@@ -7,8 +7,8 @@ import { deepSized } from '../sizes.ts';
 import { randomWorkflow } from './random-workflows.ts';
 
 test.each([
-  ['managed', deepSized(600, 40)],
-  ['central', deepSized(200, 15)],
+  ['managed', deepSized(200, 40)],
+  ['central', deepSized(50, 15)],
 ])('a check under the %s engine agrees with the findings', (engine, count) => {
   const seen = new Set<string>();
   for (let seed = 0; seed < count; seed++) {

@@ -1,6 +1,7 @@
 /**
  * Effects that stay when they should not. The cause of a finding is the last thing that goes wrong on a path: after it,
- * nothing else has to fail for the effect to stay.
+ * nothing else has to fail for the effect to stay. The file is long because causes, severities and fixes share the results of
+ * the same data-flow analyses.
  */
 import { type Edge, isFaultFree, solve, takesEffect, type Vertex } from '../analysis/paths.ts';
 import type { ExecutionResult } from '../execution/execution.ts';

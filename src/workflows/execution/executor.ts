@@ -1,4 +1,7 @@
-/** Carries out the commands of `step` with real data: it evaluates fields, calls services and records the history. */
+/**
+ * Carries out the commands of `step` with real data: it evaluates fields, calls services and records the history. The file is
+ * long because the order of the history's events depends on all commands together.
+ */
 import { type Json, type JsonObject, StateError } from '../data/json.ts';
 import { backoffSeconds, type Catcher, type Failure, type Retrier } from '../semantics/errors.ts';
 import { type Graph, type Node, nodeOf } from '../semantics/graph.ts';
