@@ -1,12 +1,12 @@
 // docs/public-workflows.md says what the command finds in the files, which stand beside the repository.
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { reportsOf } from '../../src/studies/workflows/workflow-reports.ts';
+import { hasSharedData, sharedPath } from '../prerequisites.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { root } from './pages.ts';
 
-const shared = join(root, '../shared/workflows');
+const shared = sharedPath('workflows');
 const collection = 'aws-samples/step-functions-workflows-collection';
 const folderOf = (name: string): string => `${collection}/tree/83bbec4/${name}`;
 
@@ -96,7 +96,7 @@ const workflows: readonly PublicWorkflow[] = [
   },
 ];
 
-test.runIf(existsSync(shared))('the findings are those of the page', async () => {
+test.runIf(hasSharedData('workflows'))('the findings are those of the page', async () => {
   const parts: string[] = [];
   const rows: string[][] = [];
   for (const [index, { title, means, source, file, last }] of workflows.entries()) {

@@ -1,5 +1,5 @@
 // What can hang or stay half done is found, with its shortest story.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -14,10 +14,11 @@ import {
   workflowFindings,
 } from '../../src/workflows/index.ts';
 import { root } from '../cli/terminal.ts';
+import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
 const order = readFileSync(join(root, 'docs/examples/order.asl.json'), 'utf8');
-const shared = join(root, '../shared/workflows');
-const isThere = existsSync(shared);
+const shared = sharedPath('workflows');
+const isThere = hasSharedData('workflows');
 
 describe('an order that waits for its parcel to be packed', () => {
   test('can wait forever, and can keep the money', () => {

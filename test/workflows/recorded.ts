@@ -1,12 +1,12 @@
 // Executions recorded on the real service, and how a history is compared with them.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Json, JsonObject } from '../../src/workflows/data/json.ts';
 import type { MachineDefinition } from '../../src/workflows/definition/types.ts';
 import { type ExecutionResult, execute } from '../../src/workflows/execution/execution.ts';
 import type { HistoryEvent } from '../../src/workflows/execution/history.ts';
 import type { Services } from '../../src/workflows/execution/services.ts';
-import { root } from '../cli/terminal.ts';
+import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
 export interface Stub {
   readonly stateName: string;
@@ -36,9 +36,10 @@ export interface RecordedCase {
   };
 }
 
-const folder = join(root, '../shared/workflows/aws-histories');
+const folder = sharedPath('workflows/aws-histories');
+const isThere = hasSharedData('workflows/aws-histories');
 
-export const recordedCases: readonly RecordedCase[] = !existsSync(folder)
+export const recordedCases: readonly RecordedCase[] = !isThere
   ? []
   : readdirSync(folder)
       .filter((file) => /\.(pure|tasks)\.json$/.test(file))
@@ -56,7 +57,7 @@ export interface ChoiceTable {
   }[];
 }
 
-export const choiceTables: readonly ChoiceTable[] = !existsSync(folder)
+export const choiceTables: readonly ChoiceTable[] = !isThere
   ? []
   : (JSON.parse(
       readFileSync(join(folder, 'choice_operators.tables.json'), 'utf8'),

@@ -1,11 +1,11 @@
 // A definition that is written and read again is the same.
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../../src/workflows/data/json.ts';
 import { type MachineDefinition, readWorkflow, writeWorkflow } from '../../src/workflows/index.ts';
-import { root } from '../cli/terminal.ts';
+import { hasSharedData, sharedPath } from '../prerequisites.ts';
 import { deepSized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 import { recordedCases } from './recorded.ts';
@@ -78,11 +78,16 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
     expect(readWorkflow(filled, 'filled').States.A?.Seconds).toBe(5);
   });
 
-  const folder = join(root, '../shared/workflows/collection');
-  test.runIf(existsSync(folder))('public and recorded definitions stay the same', () => {
-    const files = readdirSync(folder).filter((file) => !file.endsWith('.md'));
-    const read = files.map((file) => readWorkflow(readFileSync(join(folder, file), 'utf8'), file));
-    for (const one of [...read, ...recordedCases.map(({ definition }) => definition)])
-      expect(again(one, format)).toEqual(one);
-  });
+  const folder = sharedPath('workflows/collection');
+  test.runIf(hasSharedData('workflows/collection'))(
+    'public and recorded definitions stay the same',
+    () => {
+      const files = readdirSync(folder).filter((file) => !file.endsWith('.md'));
+      const read = files.map((file) =>
+        readWorkflow(readFileSync(join(folder, file), 'utf8'), file),
+      );
+      for (const one of [...read, ...recordedCases.map(({ definition }) => definition)])
+        expect(again(one, format)).toEqual(one);
+    },
+  );
 });
