@@ -2,9 +2,19 @@
 import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { assign, createMachine, emit } from 'xstate';
 import { CoreIsFull, startCore } from '../../src/checker/core/instance.ts';
 import { usualSizes } from '../../src/checker/core/team.ts';
-import { type AnySystem, check, eventually, invariant, type View } from '../../src/index.ts';
+import {
+  type AnySystem,
+  check,
+  defineProcess,
+  defineSystem,
+  eventually,
+  invariant,
+  send,
+  type View,
+} from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { sized } from '../sizes.ts';
@@ -174,6 +184,30 @@ describe('the search in WebAssembly answers as the one in JavaScript', () => {
   it('on a model whose rows grow by a word while they are many', () => {
     const parameters = { participants: 6 };
     expect(answerOfBoth(abstractTwoPhaseCommit, { parameters })?.distinct).toBe(50_816);
+  });
+
+  it('on rows so wide that their chunks are reused', () => {
+    const [nodes, laps] = [130, 8];
+    const station = (index: number) => {
+      const pass = send(`n${(index + 1) % nodes}`, { type: 'TOKEN' });
+      const machine = createMachine({
+        context: { laps: 0 },
+        entry: index === 0 ? [emit(pass)] : [],
+        on: {
+          TOKEN: {
+            guard: ({ context }) => context.laps < laps,
+            actions: [assign({ laps: ({ context }) => context.laps + 1 }), emit(pass)],
+          },
+        },
+      });
+      return [`n${index}`, defineProcess({ machine })] as const;
+    };
+    const stations = Array.from({ length: nodes }, (_, index) => index);
+    const ring = defineSystem({
+      name: 'ring',
+      nodes: () => Object.fromEntries(stations.map(station)),
+    });
+    expect(answerOfBoth(ring, {})?.distinct).toBe(nodes * laps + 2);
   });
 
   it('on a large model with two threads', () => {

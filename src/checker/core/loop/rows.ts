@@ -206,7 +206,7 @@ export function found(hash: number): number {
   }
   const index = size;
   const chunk = chunks + (index >> chunkBits);
-  if (load(chunk) === 0) store(chunk, allot(chunkRows * (words + 1)));
+  if (load(chunk) === 0) store(chunk, allot(chunkSize(words)));
   copyRow(draft, rowAt(index));
   fillSlot(at, index, hash);
   size++;
@@ -218,7 +218,7 @@ export function found(hash: number): number {
 /** Where the words of the next rows go that others write, up to the end of a chunk. */
 export function roomForRows(): number {
   const chunk = chunks + (size >> chunkBits);
-  if (load(chunk) === 0) store(chunk, allot(chunkRows * (words + 1)));
+  if (load(chunk) === 0) store(chunk, allot(chunkSize(words)));
   return rowAt(size);
 }
 
@@ -295,6 +295,36 @@ function enter(index: number, hash: number): void {
   fillSlot(at, index, hash);
 }
 
+/**
+ * A system with hundreds of nodes changes its layout thousands of times, and the allocator cannot reuse a chunk once a part of
+ * it is taken. So chunks of wide rows have rounded sizes, and the last one that was retired is kept for the next layout.
+ */
+const wideRow = 16;
+let retired = 0;
+let retiredSize = 0;
+
+function chunkSize(rowWords: number): number {
+  return chunkRows * (rowWords < wideRow ? rowWords + 1 : (rowWords | 15) + 1);
+}
+
+/** A chunk in which that many rows are zero. */
+function chunkFor(rows: number, rowWords: number): number {
+  if (retiredSize !== chunkSize(rowWords)) return allot(chunkSize(rowWords));
+  retiredSize = 0;
+  for (let i = 0; i < rows * rowWords; i++) store(retired + i, 0);
+  return retired;
+}
+
+function retire(chunk: number): void {
+  if (words < wideRow) {
+    release(chunk, chunkSize(words));
+    return;
+  }
+  if (retiredSize !== 0) release(retired, retiredSize);
+  retired = chunk;
+  retiredSize = chunkSize(words);
+}
+
 /** Moves all rows to the next layout, with that many words a row. */
 export function relayout(wider: number): void {
   move(base, 1, wider);
@@ -306,12 +336,13 @@ export function relayout(wider: number): void {
   for (let chunk = 0; load(chunks + chunk) !== 0; chunk++) {
     const before = load(chunks + chunk);
     const rows = size - chunk * chunkRows;
-    scratch = allot(chunkRows * (wider + 1));
-    move(before, rows < chunkRows ? rows : chunkRows, wider);
+    const used = rows < chunkRows ? rows : chunkRows;
+    scratch = chunkFor(used, wider);
+    move(before, used, wider);
     store(chunks + chunk, scratch);
     for (let i = 0; i < chunkRows; i++)
       store(scratch + chunkRows * wider + i, load(before + chunkRows * words + i));
-    release(before, chunkRows * (words + 1));
+    retire(before);
   }
   scratch = row;
   words = wider;
