@@ -252,6 +252,26 @@ describe('one error, at the state to change, with mocks', () => {
       ),
     ],
     [
+      'missing-compensation',
+      'CreateOrder',
+      machine({
+        CreateOrder: task('BookRoom', caught('Failed')),
+        BookRoom: task('ChargeCard', caught('CancelRoom')),
+        ChargeCard: task(null, caught('RefundCard')),
+        RefundCard: task('CancelRoom'),
+        CancelRoom: task('Failed'),
+        Failed,
+      }),
+    ],
+    [
+      'missing-compensation',
+      'Up',
+      machine({
+        Up: task('Compute', api('elasticmapreduce:createCluster.sync')),
+        Compute: task(null, { Parameters: { ActionOnFailure: 'CONTINUE' } }),
+      }),
+    ],
+    [
       'wait-exceeds-timeout',
       'Pause',
       machine({ Pause: { Type: 'Wait', Seconds: 60, End: true } }, { TimeoutSeconds: 10 }),

@@ -18,7 +18,7 @@ import {
 } from './effects.ts';
 import { type Ending, Holdings } from './holdings.ts';
 import { phraseOf } from './pairs.ts';
-import { leadsTo } from './undo.ts';
+import { leadsTo, sagaStepTest } from './undo.ts';
 
 /** An edge after which the effects of `tasks` stay. */
 interface Leak {
@@ -43,8 +43,9 @@ export class CompensationRule {
   constructor(context: RuleContext) {
     const { graph, compensations } = context;
     this.#context = context;
+    const isSagaStep = sagaStepTest(graph, compensations, context.normal);
     const tasks = tasksIn(graph).filter(
-      (one) => compensations.of.has(one) || needsCompensation(one),
+      (one) => compensations.of.has(one) || needsCompensation(one) || isSagaStep(one),
     );
     const holdings = new Holdings(context, tasks);
     this.#holdings = holdings;

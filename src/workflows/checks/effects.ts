@@ -26,6 +26,9 @@ export const callOf = cached(({ resource }) => {
 const requestOf = ({ definition }: Node): string =>
   JSON.stringify(definition.Parameters ?? definition.Arguments ?? null);
 
+/** The request without its keys, such as `ActionOnFailure`. */
+const valuesOf = (node: Node): string => requestOf(node).replace(/"[\w.$-]+":/g, '');
+
 const textOf = cached(({ name }) => wordsOf(name).join(' '));
 
 export const isReadOnly = cached((node) => {
@@ -43,7 +46,7 @@ export const isNotification = cached((node) =>
 /** It sends a message, or records that something has failed. */
 export const isReport = cached(
   (node) =>
-    isNotification(node) || /fail|error|dead.?letter|dlq/i.test(`${node.name} ${requestOf(node)}`),
+    isNotification(node) || /fail|error|dead.?letter|dlq/i.test(`${node.name} ${valuesOf(node)}`),
 );
 
 export const isCleanup = cached(

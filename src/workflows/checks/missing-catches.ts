@@ -65,7 +65,12 @@ export function missingCatches(context: RuleContext): readonly Candidate[] {
             states: [node.name],
             what: `if ${node.name} fails, ${handler} does not run, although ${listed(namesOf(users), 3)} ${users.length > 1 ? 'send their' : 'sends its'} errors there`,
             fix: `add a Catch for States.ALL to ${node.name} that leads to ${handler}`,
-            severity: tasks.length === 0 ? 'note' : bare.length === 1 ? 'error' : 'warning',
+            severity:
+              tasks.length === 0
+                ? 'note'
+                : bare.length === 1 || steps.length >= 4 * bare.length
+                  ? 'error'
+                  : 'warning',
           });
           const witness = through(context, failing.get(node) as Edge);
           return {

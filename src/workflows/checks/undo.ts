@@ -122,6 +122,32 @@ export function compensationsOf(
   return { of: new Map(inOrder), guessed };
 }
 
+/** Whether a task writes something before a step of a saga, while no task of the error handling mentions what it writes. */
+export function sagaStepTest(
+  graph: Graph,
+  compensations: Compensations,
+  normal: ReadonlySet<Node>,
+): (task: Node) => boolean {
+  const steps = [...compensations.of]
+    .filter(([, undos]) => undos.every((undo) => !normal.has(undo)))
+    .map(([task]) => task);
+  const handled = new Set(
+    tasksIn(graph)
+      .filter((task) => !normal.has(task))
+      .flatMap(({ name }) => phraseOf(name).thing),
+  );
+  return (task) => {
+    if (steps.length < 2 || !normal.has(task) || isReport(task)) return false;
+    const { verb, thing } = phraseOf(task.name);
+    const writes = /^(create|place|update|add|allocate|deduct|decrement)$/.test(verb);
+    return (
+      writes &&
+      !thing.some((word) => handled.has(word)) &&
+      leadsTo(graph, task, steps, successorsOf)
+    );
+  };
+}
+
 /** `DeleteOldSnapshot` does not reverse the task that has made a new one. */
 const concernsOther = ({ name }: Node): boolean =>
   wordsOf(name).some((word) =>
