@@ -52,7 +52,9 @@ test('nestings.ts prints the two counts: 4 and 12 calls', async () => {
 test.each(commandsOf(page))('%s', async (line) => {
   const words = line.split(' ').map((word) => files.get(word) ?? word);
   const { code, printed } = await started(words);
-  expect({ code, printed }).toMatchObject({ code: 0 });
+  expect({ code, printed }).toMatchObject({ code: 3 });
+  expect(printed).toContain('unknown: no property was evaluated');
+  expect(printed).toMatch(/operations +\d+ of \d+ returned/);
 });
 
 /** Each policy with what must be given alone. */
