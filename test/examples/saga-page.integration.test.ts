@@ -19,10 +19,7 @@ test('the excerpts are in the programs', () => {
 test('the commands succeed, except for the dual write, and print what the page shows', async () => {
   let all = '';
   for (const line of commandsOf(page)) {
-    const words = line
-      .split(' ')
-      .map((word) => (word === 'report' ? join(folder.file('.keep', ''), '..', word) : word));
-    const { code, printed } = await started(words);
+    const { code, printed } = await started(line.split(' '));
     expect({ line, code, printed }).toMatchObject({ code: line.includes('dual-write') ? 1 : 0 });
     all += printed;
   }

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, constant, defineSystem, run, uniform } from '../../../src/index.ts';
 import {
   atomic,
+  type Composition,
   choice,
   defineClient,
   defineServices,
@@ -95,6 +96,23 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
       effects: [],
       responses: ['ok'],
     });
+  });
+
+  test('so does a child whose branch loses while an inserted step runs in front of it', () => {
+    const orderWith = (branch: Composition) =>
+      sequence(
+        race(branch, withId('limit', wait(constant(600)))),
+        withId('rest', wait(constant(2000))),
+      );
+    const system = shop(
+      engine,
+      defineServices({ payments: once(), audit: { time: constant(900) } }),
+      {
+        child: sequence(wait(constant(1500)), task('payments')),
+        order: [orderWith(named('child')), orderWith(sequence(named('audit'), named('child')))],
+      },
+    );
+    expect(served(system, { ...deployed, faults: [crashAt(500)] }).effects).toEqual([]);
   });
 
   test('a timer keeps its deadline, also behind a step that a release has inserted', () => {
