@@ -62,7 +62,7 @@ test('a search that stops at a violation says how to learn the rest', async () =
   const { out } = await counterpoint(line);
   expect(out).toMatch(/ unknown\n/);
   expect(out.replace(/\s+/g, ' ')).toContain(
-    'the properties that are still unknown, mend this first, or add --counterexamples 2.',
+    'the properties that are still unknown, fix this violation first, or add --counterexamples 2.',
   );
   const all = await counterpoint([...line, '--counterexamples', '2']);
   expect(all.out).not.toMatch(/unknown/);
@@ -150,7 +150,8 @@ describe('check --json', () => {
 describe('check', () => {
   test('prints scope and timing with the verdict, in words', async () => {
     const { out } = await counterpoint(words(small), { width: 200 });
-    expect(out.split('\n')[0]).toBe(`counterpoint ${small}`);
+    expect(out).toMatch(/^holds /);
+    expect(out).toContain(`\ncounterpoint ${small}\n`);
     expect(out).toContain('holds in every reachable state within crashes <= 0, partitions <= 0, ');
     expect(out).toContain('copies <= 1, loss, duplication, asynchronous timing');
     expect(out).toMatch(/AC1 agreement +in every state +holds/);
@@ -317,4 +318,9 @@ test('a check that spends its budget names a smaller question', async () => {
   const namesake = await counterpoint(['check', folder.file('locks.ts'), '--max-states', '5']);
   expect(namesake.out).toContain('\ntwo-phase-commit/locks, ');
   expect(namesake.out).toContain('A smaller question may have an answer');
+});
+
+test('of many parameters only those are printed that differ from their defaults', async () => {
+  const { out } = await counterpoint(words('check paxos/set --set acceptors=2 --max-states 10'));
+  expect(out).toContain('\npaxos/set, acceptors=2, otherwise default parameters\n');
 });

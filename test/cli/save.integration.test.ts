@@ -46,7 +46,7 @@ test('goes on until it is done, and removes the file', async () => {
 test('says where it is saved', async () => {
   const line = `${asked} ${folder.file('told')} --max-states 500`.replace(' --json', '');
   const { out } = await counterpoint(words(line), { width: 500 });
-  expect(out).toContain(`Saved in ${folder.file('told')}: the same command goes on from there.`);
+  expect(out).toContain(`Saved in ${folder.file('told')}: run the same command again to resume.`);
 });
 
 test.each([

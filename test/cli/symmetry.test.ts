@@ -10,7 +10,7 @@ describe('check --symmetry', () => {
     expect(code).toBe(0);
     expect(out).toContain('participants=3 --symmetry\n');
     expect(out).toContain('80 distinct states');
-    expect(out).toContain('; states were counted up to exchanges of rm1, rm2 and rm3');
+    expect(out).toContain('; symmetry reduction over rm1, rm2 and rm3');
   });
 
   test('says the sets in JSON, which has none without it', async () => {

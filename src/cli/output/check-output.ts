@@ -1,4 +1,4 @@
-/** What `check` prints: the verdict with its question in words, the properties, the counterexample. */
+/** What `check` prints: the verdict with its scope, the properties, the counterexample. */
 import type {
   AnySystem,
   AnyTransitionSystem,
@@ -7,6 +7,7 @@ import type {
   StatePath,
 } from '../../index.ts';
 import { listed } from '../../model/data/listed.ts';
+import { parameterValues } from '../../model/data/parameters.ts';
 import type { AlsoChecked, Answer } from '../arguments/question.ts';
 import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
 import type { Io } from '../io.ts';
@@ -96,7 +97,7 @@ export interface CheckDetails {
 
 function savedNote({ saved, io }: CheckDetails): readonly string[] {
   if (saved === undefined) return [];
-  return ['\n', wrapped(`Saved in ${saved}: the same command goes on from there.`, io.width)];
+  return ['\n', wrapped(`Saved in ${saved}: run the same command again to resume.`, io.width)];
 }
 
 export function checkText(
@@ -106,11 +107,11 @@ export function checkText(
   const { command, io } = details;
   const { width, hasColour } = io;
   const verdict = checkVerdictWords(result, stop === undefined ? undefined : stopWords[stop]);
-  const set = settings(result.parameters);
   return [
-    `${paint('dim', command, hasColour)}\n\n`,
-    wrapped(`${result.system}${set === '' ? '' : `, ${set}`}`, width, 0, 2),
     wrapped(paintVerdict(result.verdict, verdict, hasColour), width),
+    '\n',
+    `${paint('dim', command, hasColour)}\n`,
+    wrapped(systemWords(result, details.system), width, 0, 2),
     wrapped(
       `${countsWords(result)}, ${seconds} s${symmetryWords(result)}${reducedWords(result)}${outsideWords(result)}${omissionWords(result)}${keyOrderWords(result)}`,
       width,
@@ -134,6 +135,23 @@ export function checkText(
   ].join('');
 }
 
+/** A system with more parameters than these is printed with only those that differ from their defaults. */
+const maxListedParameters = 4;
+
+function systemWords(
+  { system: name, parameters }: CheckResult,
+  system: CheckDetails['system'],
+): string {
+  const all = Object.entries(parameters);
+  if (all.length <= maxListedParameters)
+    return all.length === 0 ? name : `${name}, ${settings(parameters)}`;
+  const defaults = parameterValues(system.parameters ?? {}, {}, name);
+  const changed = all.filter(([key, value]) => value !== defaults[key]);
+  if (changed.length === 0) return `${name}, default parameters`;
+  const rest = changed.length < all.length ? ', otherwise default parameters' : '';
+  return `${name}, ${settings(Object.fromEntries(changed))}${rest}`;
+}
+
 function alsoCheckedWords({ parameters, verdict, distinct }: AlsoChecked): string {
   return `Also checked with ${settings(parameters)}: ${verdict}, ${counted(distinct, 'state')}`;
 }
@@ -146,7 +164,7 @@ function openNote(
   const open = properties.filter((one) => one.verdict === 'unknown').length;
   if (verdict !== 'violated' || complete || open === 0 || !canGoOn) return [];
   const rest = open === 1 ? 'the property that is' : 'the properties that are';
-  const how = `To go on with ${rest} still unknown, mend this first, or add --counterexamples 2.`;
+  const how = `To check ${rest} still unknown, fix this violation first, or add --counterexamples 2.`;
   return ['\n', wrapped(how, io.width)];
 }
 
@@ -182,25 +200,25 @@ function randomWalkNote({ randomWalks, keyOrder }: CheckResult, width: number): 
 
 function symmetryWords({ symmetry }: CheckResult): string {
   if (symmetry === undefined) return '';
-  if (symmetry.length === 0) return '; there are no two nodes to exchange';
+  if (symmetry.length === 0) return '; no symmetric nodes';
   const sets = symmetry.map(listed);
-  return `; states were counted up to exchanges of ${sets.join(', and of ')}`;
+  return `; symmetry reduction over ${sets.join(', and over ')}`;
 }
 
 function reducedWords({ reduced }: CheckResult): string {
-  return reduced ? '; steps that others dominate were left out' : '';
+  return reduced ? '; redundant transitions skipped' : '';
 }
 
 function outsideWords({ outside, bounds }: CheckResult): string {
   if (outside === 0) return '';
   const steps = outside === 1 ? '1 step' : `${grouped(outside)} steps`;
-  return `; ${steps} led out of ${boundsWords(bounds)}, and nothing was asked beyond`;
+  return `; ${steps} led out of ${boundsWords(bounds)}, and the states beyond were not checked`;
 }
 
 function omissionWords({ omission }: CheckResult): string {
   if (omission === undefined) return '';
   const odds = omission.toExponential(0);
-  return `; states were told apart by 64 bits: the odds that one was taken for another and left out are ${odds}`;
+  return `; 64-bit fingerprints: the probability that a collision hid a state is ${odds}`;
 }
 
 function growthNote({ verdict, growth }: CheckResult, width: number): readonly string[] {
@@ -219,7 +237,7 @@ function lostContextsWarning({ lostContexts = [] }: CheckResult, width: number):
   return lostContexts.flatMap(({ property, process }) => [
     '\n',
     wrapped(
-      `Warning: ${property} reads the context of ${process}, and a crash erases it: ${process} has no recover. So it does not see what ${process} did before the crash. Ask for what lasts: records('${process}'), or marks that the system observes.`,
+      `Warning: ${property} reads the context of ${process}, and a crash erases it: ${process} has no recover. So it does not see what ${process} did before the crash. Read durable data instead: records('${process}'), or marks that the system observes.`,
       width,
     ),
   ]);
@@ -233,7 +251,7 @@ function mergedNote(result: CheckResult, width: number): readonly string[] {
   return [
     '\n',
     wrapped(
-      `A message was dropped where ${copies === 1 ? 'an equal one was' : `${copies} equal ones were`} already in flight (copies <= ${copies}). If it matters how many arrive, ask with --scope copies=${copies + 1}.`,
+      `A message was dropped where ${copies === 1 ? 'an equal one was' : `${copies} equal ones were`} already in flight (copies <= ${copies}). If it matters how many arrive, use --scope copies=${copies + 1}.`,
       width,
     ),
   ];
@@ -244,7 +262,7 @@ function notAsked({ notAsked: names }: CheckResult, width: number): readonly str
   return [
     '\n',
     wrapped(
-      `Not asked, being claimed only under another timing or without faults: ${names.join(', ')}.`,
+      `Skipped, because they are claimed only under another timing or without faults: ${names.join(', ')}.`,
       width,
     ),
   ];

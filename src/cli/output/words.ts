@@ -67,12 +67,10 @@ export function checkVerdictWords(result: CheckResult, stoppedBy: string | undef
   }
 }
 
-/** Names the properties that hold vacuously. */
+/** Names the properties that hold vacuously: their premise never occurred. */
 function emptyWords(properties: CheckResult['properties']): string {
-  const empty = properties.filter(({ exercised }) => !exercised).map(({ name }) => name);
-  if (empty.length === 0) return '';
-  const which = empty.length === properties.length ? '' : ` of ${empty.join(' and ')}`;
-  return `; this says nothing${which}, since what ${empty.length === 1 ? 'it asks' : 'they ask'} about never occurred`;
+  const vacuous = properties.filter(({ exercised }) => !exercised).map(({ name }) => `"${name}"`);
+  return vacuous.length === 0 ? '' : `. Not exercised: ${vacuous.join(', ')}`;
 }
 
 /** The reason for `unknown` of a check that was not stopped. */
@@ -83,7 +81,7 @@ function whyUnknown({ complete, properties, bounds }: CheckResult): string {
     return 'a timer fires only when no message or choice is pending, and here these can go on forever; use --timing asynchronous or timed';
   return open.length === 0
     ? 'the budget for a history was spent'
-    : `whether ${open.join(' and ')} ${open.length === 1 ? 'holds' : 'hold'} hangs on what lies beyond ${boundsWords(bounds)}, which is part of the question`;
+    : `whether ${open.join(' and ')} ${open.length === 1 ? 'holds' : 'hold'} depends on states beyond ${boundsWords(bounds)}`;
 }
 
 /** Names the bounds that the search reached: `its constraint`. */
@@ -120,7 +118,7 @@ export function propertyNote({
   kind,
   reason,
 }: PropertyVerdict & { readonly reason?: string }): string {
-  if (reason === 'bounds') return 'hangs on what lies beyond the bounds';
+  if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';
   if (!exercised && kind === 'linearizable') return 'no operation was ever answered';
   if (!exercised)
