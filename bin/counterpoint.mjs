@@ -7,13 +7,15 @@ import module from 'node:module';
 import { fileURLToPath } from 'node:url';
 
 const sources = new URL('../src/cli/main.ts', import.meta.url);
+/** The package includes the sources too, because the docs link to them. Only a checkout has this file. */
+const isCheckout = existsSync(new URL('../tsconfig.json', import.meta.url));
 const published = new URL('../dist/cli/main.js', import.meta.url);
 /** With it `counterpoint` means the compiled sources of the checkout, in modules of the user too. */
 const ofCheckout = '--conditions=counterpoint-compiled';
 
 if (process.execArgv.includes(ofCheckout))
   await run(new URL('../.compiled/cli/main.js', import.meta.url));
-else if (existsSync(sources)) await runSources();
+else if (isCheckout) await runSources();
 else if (existsSync(published)) await run(published);
 else
   fail(

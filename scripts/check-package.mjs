@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
@@ -64,13 +64,24 @@ function install(what) {
   return user;
 }
 
-/** The links in the README of the package must lead to files in the package. */
+/** Every relative link of every page must lead to a file in the package. test/examples/docs-links checks the anchors. */
 function checkLinks(installed) {
-  const text = readFileSync(join(installed, 'README.md'), 'utf8');
-  const links = [...text.matchAll(/\]\((?!https?:|#)([^)#]+)/g)].map(([, link]) => link);
-  const missing = links.filter((link) => !existsSync(join(installed, link)));
-  if (links.length === 0 || missing.length > 0)
-    throw new Error(`the README of the package links to what it lacks: ${missing.join(', ')}`);
+  const links = readdirSync(installed, { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.md') && !path.startsWith('node_modules'))
+    .flatMap((page) => {
+      const text = readFileSync(join(installed, page), 'utf8').replace(/^```[\s\S]*?^```/gm, '');
+      const found = text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g);
+      return [...found].map(([, target]) => ({ page, target }));
+    });
+  step(`${links.length} relative links in the pages of the package`);
+  if (links.length === 0) throw new Error('the package has no pages with links');
+  const dead = links
+    .filter(({ page, target }) => !existsSync(join(installed, dirname(page), target)))
+    .map(({ page, target }) => `  ${page}: ${target}`);
+  if (dead.length > 0)
+    throw new Error(
+      `dead links; add their targets to "files" in package.json:\n${dead.join('\n')}`,
+    );
 }
 
 /** Each in a process of its own: `require` must not depend on what an earlier `import` has loaded. */
