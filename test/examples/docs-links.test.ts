@@ -88,15 +88,15 @@ test('a link that leads nowhere, or names what is not there, is found', () => {
   expect(page('[`apply`](../src/model/relation/relation.ts)').some(misnames)).toBe(false);
 });
 
-test('the map links every room: the folders of src, and those that stand in them', () => {
+test('the map links every folder of src, and their subfolders', () => {
   const linked = linksOf('docs/map.md').map(({ file }) => file);
   const isFolder = (path: string): boolean => statSync(join(root, path)).isDirectory();
   const foldersIn = (path: string) =>
     readdirSync(join(root, path))
       .map((name) => join(path, name))
       .filter(isFolder);
-  const rooms = foldersIn('src');
+  const modules = foldersIn('src');
   // Protocols and patterns have one folder for each of theirs, which their index names.
-  const inner = rooms.filter((room) => !/histories|patterns/.test(room)).flatMap(foldersIn);
-  expect([...rooms, ...inner].filter((room) => !linked.includes(room))).toEqual([]);
+  const inner = modules.filter((folder) => !/histories|patterns/.test(folder)).flatMap(foldersIn);
+  expect([...modules, ...inner].filter((folder) => !linked.includes(folder))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 // Every program in docs/examples runs as a reader would start it, and prints what the page says.
 import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
@@ -79,7 +79,8 @@ test('a full disk: stops a participant, unless it votes no when it is told', asy
 const wholeProtocols = ['1-define-and-run.ts', '9-clients-and-marks.ts', 'order-saga.ts'];
 
 test('no program is longer than two screens, except those that define a whole protocol', () => {
-  for (const program of readdirSync(folder)) {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  for (const program of paths.filter((path) => extname(path) !== '')) {
     const lines = readFileSync(join(folder, program), 'utf8').split('\n').length;
     expect([program, lines <= (wholeProtocols.includes(program) ? 220 : 80)]).toEqual([
       program,
