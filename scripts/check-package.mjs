@@ -132,7 +132,7 @@ function followLesson(user) {
   const test = 'the file and the commands of the lesson end with a proof';
   const said = run(
     process.execPath,
-    [vitest, 'run', '--mode', 'deep', 'lessons', '-t', test],
+    [vitest, 'run', '--mode', 'integration', '12-your-own-system', '-t', test],
     root,
   );
   delete process.env.COUNTERPOINT_INSTALLED;
