@@ -76,7 +76,7 @@ export function programOf(
   add('init', '[NAME]')
     .argument(
       '[name]',
-      'NAME.ts and NAME.test.ts are written; order: an order flow as a saga',
+      'writes NAME.ts and NAME.test.ts; saga, outbox and order are worked examples',
       'payment',
     )
     .action((name: string) =>
