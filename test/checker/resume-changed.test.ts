@@ -17,15 +17,15 @@ type Part =
 const countsOf = ({ all }: View): string =>
   all.map((one) => (one.up ? (one.context as { count: number }).count : -1)).join();
 
-/** Two counters up to 59. The changed part behaves differently in one state of the 3,600. */
+/** Two counters up to 29. The changed part behaves differently in one state of the 900. */
 function counters(changed?: Part): AnySystem {
   const isRare = (part: Part, view: unknown): boolean =>
-    changed === part && countsOf(view as View) === '20,31';
+    changed === part && countsOf(view as View) === '10,16';
   const machine = createMachine({
     context: { count: 0 },
     on: {
       UP: {
-        guard: ({ context }) => context.count < 59,
+        guard: ({ context }) => context.count < 29,
         actions: assign({ count: ({ context }) => context.count + 1 }),
       },
       STAY: {
@@ -43,7 +43,7 @@ function counters(changed?: Part): AnySystem {
     nodes: () => ({ a: counter, b: counter }),
     constraint: (view) =>
       !isRare('constraint', view) &&
-      (changed === 'widened' || countsOf(view as unknown as View) !== '9,30'),
+      (changed === 'widened' || countsOf(view as unknown as View) !== '5,15'),
     properties: ({ invariant, transition, alwaysPossible }) => [
       invariant(
         'invariant',
@@ -66,7 +66,7 @@ function counters(changed?: Part): AnySystem {
 
 function resumed(changed: Part | undefined, properties: readonly string[]) {
   const file = new MemoryFile();
-  check(counters(), { properties, maxStates: 3000, keeping: { to: () => file } });
+  check(counters(), { properties, maxStates: 750, keeping: { to: () => file } });
   const keeping = { from: () => file.source(), to: () => new MemoryFile() };
   return check(counters(changed), { properties, keeping });
 }
@@ -81,6 +81,6 @@ test.each<[Part, string]>([
   ['widened', 'invariant'],
   ['guard', 'invariant'],
 ])('a change of the part "%s" is noticed', (part, property) => {
-  expect(resumed(undefined, [property])).toMatchObject({ verdict: 'holds', distinct: 3599 });
+  expect(resumed(undefined, [property])).toMatchObject({ verdict: 'holds', distinct: 899 });
   expect(() => resumed(part, [property])).toThrow(/when the check was saved/);
 });

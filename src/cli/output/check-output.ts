@@ -1,10 +1,11 @@
 /** What `check` prints: the verdict with its scope, the properties, the counterexample. */
-import type {
-  AnySystem,
-  AnyTransitionSystem,
-  CheckedProperty,
-  CheckResult,
-  StatePath,
+import {
+  type AnySystem,
+  type AnyTransitionSystem,
+  type CheckedProperty,
+  type CheckResult,
+  instantiate,
+  type StatePath,
 } from '../../index.ts';
 import { listed } from '../../model/data/listed.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
@@ -145,7 +146,10 @@ function systemWords(
   const all = Object.entries(parameters);
   if (all.length <= maxListedParameters)
     return all.length === 0 ? name : `${name}, ${settings(parameters)}`;
-  const defaults = parameterValues(system.parameters ?? {}, {}, name);
+  const defaults =
+    system.kind === 'transition-system'
+      ? parameterValues(system.parameters ?? {}, {}, name)
+      : instantiate(system).parameters;
   const changed = all.filter(([key, value]) => value !== defaults[key]);
   if (changed.length === 0) return `${name}, default parameters`;
   const rest = changed.length < all.length ? ', otherwise default parameters' : '';
