@@ -2,7 +2,7 @@
  * The properties of every consensus protocol: agreement, validity and integrity. They read two marks: `proposed` with
  * `{ value }` when a process starts to propose a value, and `decided` with `{ value }` once its decision is final.
  * Values are opaque plain data. Each protocol states its own termination property, which the contract suite
- * (test/contract/consensus.slow.test.ts) requires.
+ * (test/contract/consensus.integration.test.ts) requires.
  */
 
 import { canonical } from '../../model/data/plain-data.ts';
