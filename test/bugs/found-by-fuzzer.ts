@@ -32,7 +32,7 @@ export interface FuzzedProtocol {
   readonly real?: Readonly<Record<string, number | string | boolean>>;
 }
 
-/** Declares the tests, and holds the table of that name in docs/fuzzing.md equal to what they find. */
+/** Declares the tests, and holds the table of that name in docs/planted-bugs.md equal to what they find. */
 export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedProtocol[]): void {
   const rows: (readonly (string | number)[])[] = [];
   describe.each(protocols)(
@@ -104,6 +104,6 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
       'faults',
       'decisions',
     ];
-    expectGenerated('docs/fuzzing.md', `planted-bugs of ${part}`, markdownTable(head, rows));
+    expectGenerated('docs/planted-bugs.md', `planted-bugs of ${part}`, markdownTable(head, rows));
   });
 }
