@@ -82,8 +82,8 @@ describe('the process', () => {
     expect({ code: ran.code, err: ran.err }).toEqual({ code: 3, err: '' });
     expect(JSON.parse(ran.out)).toMatchObject({ outcome: 'recovered', virtualMs: 30 });
     const checked = await start(['check', path, '--json']);
-    expect({ code: checked.code, err: checked.err }).toEqual({ code: 0, err: '' });
-    expect(JSON.parse(checked.out)).toMatchObject({ verdict: 'holds', distinct: 2 });
+    expect({ code: checked.code, err: checked.err }).toEqual({ code: 3, err: '' });
+    expect(JSON.parse(checked.out)).toMatchObject({ complete: true, distinct: 2 });
   });
 
   test.skipIf(process.platform === 'win32')(

@@ -55,11 +55,13 @@ export function checkVerdictWords(result: CheckResult, stoppedBy: string | undef
   const under = `${timing === undefined ? '' : `, ${timing} timing`}${fair}`;
   const assuming =
     assumptions.length === 0 ? '' : `, assuming that ${assumptions.join(' and that ')}`;
+  const others =
+    assuming === '' ? '' : `; verdicts without a counterexample are given${assuming.slice(1)}`;
   switch (verdict) {
     case 'holds':
       return `holds in every reachable state${within}${under}${assuming}${emptyWords(properties)}`;
     case 'violated':
-      return `violated${within}${under}${complete ? '' : '; the search stopped there'}`;
+      return `violated${within}${under}${complete ? others : '; the search stopped there'}`;
     case 'unknown':
       if (complete && properties.length === 0)
         return `unknown${within}${under}: no property was evaluated, so the states were only counted`;
