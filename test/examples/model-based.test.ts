@@ -1,6 +1,7 @@
 // The example is a test itself; importing it registers its tests here, where vitest looks for them.
 import { expect, test } from 'vitest';
-import { expectConformance, Participant, sequences } from '../../docs/examples/model-based.test.ts';
+import { expectConformance, sequences } from '../../docs/examples/model-based.test.ts';
+import { Participant } from '../../docs/examples/participant.ts';
 
 test('the generated tests cover five states and catch a participant that aborts while in doubt', () => {
   class Impatient extends Participant {
