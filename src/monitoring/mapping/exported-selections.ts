@@ -1,5 +1,7 @@
 /** Chooses the selected metrics that the simulation can export, and what each of them measures. */
+
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { groupBy } from '../../model/data/group-by.ts';
 import type { Rule } from '../rules/rule-file.ts';
 import { metricName, type SeriesStore } from '../series.ts';
 import { familyOf, type Role, roleOf } from './conventions.ts';
@@ -86,16 +88,3 @@ export const labelsIn = ({ matchers, groupedBy }: Selection): readonly string[] 
   ...matchers.map(({ label }) => label),
   ...groupedBy,
 ];
-
-export function groupBy<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}

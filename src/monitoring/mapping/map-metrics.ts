@@ -1,7 +1,9 @@
 /**
  * Decides under which metric names, labels and buckets the simulated traffic is exported, from what the rules select.
  */
+
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { groupBy } from '../../model/data/group-by.ts';
 import { withDependencies } from '../history/lookback.ts';
 import { metricOf, selectorsOf } from '../promql/describe.ts';
 import { pickLabels } from '../promql/value.ts';
@@ -17,7 +19,6 @@ import {
 } from './conventions.ts';
 import {
   type ExportedSelection,
-  groupBy,
   labelsIn,
   type MappingInput,
   selectionsToExport,

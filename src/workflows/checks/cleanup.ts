@@ -1,11 +1,12 @@
 /** Finds a cleanup that runs after success but not after an error. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import { handlerFor, otherError } from '../semantics/errors.ts';
 import { machinesOf, type Node, nodeOf, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import { type Candidate, countOf, formatList, namesOf, type RuleContext } from './context.ts';
 import { doesWork, isCleanup, isReadOnly } from './effects.ts';
-import { groupBy } from './group-by.ts';
 import { isCaught, pathThrough } from './handlers.ts';
 import { wordsOf } from './pairs.ts';
 

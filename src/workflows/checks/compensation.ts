@@ -3,6 +3,8 @@
  * fault, the effect remains even if nothing else fails. The file is long because causes, severities and fixes share the
  * results of the same data-flow analyses.
  */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, isFaultFree, solve, takesEffect, type Vertex } from '../analysis/paths.ts';
 import type { ExecutionResult } from '../execution/execution.ts';
 import { type Finding, findingOf } from '../rules/finding.ts';
@@ -20,7 +22,6 @@ import {
   recordsSuccess,
   startsCompute,
 } from './effects.ts';
-import { groupBy } from './group-by.ts';
 import { pathThrough } from './handlers.ts';
 import { phraseOf } from './pairs.ts';
 import { type Outcome, outcomeOf, PendingEffects } from './pending-effects.ts';

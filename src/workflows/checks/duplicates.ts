@@ -1,13 +1,14 @@
 /**
  * Finds retries that repeat a task which has taken effect: after a timeout, or because a Parallel or Map is retried.
  */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, simplestPath, solve, takesEffect } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { handlerFor, isAmbiguous } from '../semantics/errors.ts';
 import { isRetried, type Node, taskNodes } from '../semantics/graph.ts';
 import { type Candidate, countOf, formatList, namesOf, type RuleContext } from './context.ts';
 import { harmsIfRepeated, isNotification } from './effects.ts';
-import { groupBy } from './group-by.ts';
 import { PendingEffects } from './pending-effects.ts';
 
 export function duplicateEffects(context: RuleContext): readonly Candidate[] {

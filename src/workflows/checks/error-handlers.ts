@@ -1,9 +1,10 @@
 /** How the steps of a workflow handle their errors: the convention that a step without a Catch departs from. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { type Failure, handlerFor, otherError } from '../semantics/errors.ts';
 import { type Graph, type Node, nodeOf, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import type { RuleContext } from './context.ts';
 import { doesWork, isCleanup, isReport, mentionsFailure } from './effects.ts';
-import { groupBy } from './group-by.ts';
 import { wordsOf } from './pairs.ts';
 
 export const anyError: Failure = { kind: 'task', error: otherError };

@@ -1,11 +1,12 @@
 /** Timeouts and Catchers that are missing, or that cannot work. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, simplestPath } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import { type Failure, handlerFor } from '../semantics/errors.ts';
 import { handlerLevels, lineage, type Node, nodeOf, targetsOf } from '../semantics/graph.ts';
 import { type Candidate, formatList, namesOf, type RuleContext } from './context.ts';
-import { groupBy } from './group-by.ts';
 import { reachableStates } from './reachability.ts';
 
 /** Returns a function that finds a path from the start that ends with this edge. */

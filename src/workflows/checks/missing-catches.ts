@@ -1,5 +1,6 @@
 /** Finds steps whose failure bypasses the error handling that the other steps have. */
 import type { Severity } from '../../findings/finding.ts';
+import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import type { Failure } from '../semantics/errors.ts';
@@ -21,7 +22,6 @@ import {
   handlesErrorsInside,
   isGeneral,
 } from './error-handlers.ts';
-import { groupBy } from './group-by.ts';
 import { firstEdges, isCaught, isContained, pathThrough } from './handlers.ts';
 import { statesBefore } from './reachability.ts';
 

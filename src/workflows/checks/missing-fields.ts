@@ -1,11 +1,12 @@
 /** Finds JSONPath and JSONata paths that cannot match, most often because a Catch replaced the input with the error. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
 import { describeShape } from '../analysis/shapes.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import type { Node } from '../semantics/graph.ts';
 import { type Candidate, formatList, namesOf, type RuleContext } from './context.ts';
-import { groupBy } from './group-by.ts';
 import { pathThrough } from './handlers.ts';
 
 /** Reports states that read a missing field. `leftBy` gives the tasks that remain uncompensated after an edge. */

@@ -1,8 +1,9 @@
 /** Collects the responses and input fields that a path needs, and writes the files for `--mocks` and `--input`. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import type { Probe } from '../analysis/data-flow.ts';
 import type { Origin } from '../analysis/shapes.ts';
 import type { Json, JsonObject } from '../data/json.ts';
-import { groupBy } from './group-by.ts';
 
 type Response = 'return' | 'never' | { readonly error: string };
 type Tree = Record<string | number, unknown>;

@@ -1,4 +1,6 @@
 /** Which states can follow which, by the structure of the definition alone. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import {
   type Graph,
@@ -8,7 +10,6 @@ import {
   successorsOf,
   targetsOf,
 } from '../semantics/graph.ts';
-import { groupBy } from './group-by.ts';
 
 type Targets = (node: Node) => readonly string[];
 

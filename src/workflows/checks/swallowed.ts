@@ -1,4 +1,6 @@
 /** Errors that a wildcard catches, after which the workflow succeeds and its output does not show them. */
+
+import { groupBy } from '../../model/data/group-by.ts';
 import { type Edge, isFaultFree, simplestPath } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
@@ -7,7 +9,6 @@ import { type Node, nodeOf, successorsOf } from '../semantics/graph.ts';
 import { type Candidate, countOf, type RuleContext } from './context.ts';
 import { doesWork, isCleanup, isReport } from './effects.ts';
 import { afterCatcher, afterState, type Locations } from './error-locations.ts';
-import { groupBy } from './group-by.ts';
 import { pathThrough } from './handlers.ts';
 
 export function swallowedErrors(context: RuleContext): readonly Candidate[] {
