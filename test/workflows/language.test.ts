@@ -324,3 +324,9 @@ describe('findings', () => {
     expect(stories).toEqual(['Second fails', 'Undo fails']);
   });
 });
+
+test('between single quotes, a path keeps the backslash before a double quote', () => {
+  const Pick = { Type: 'Pass', InputPath: String.raw`$['a\"b']`, End: true };
+  const services = () => ({ result: { kind: 'never' } }) as const;
+  expect(execute(machine({ Pick }), { input: { 'a\\"b': 1 }, services }).output).toBe(1);
+});

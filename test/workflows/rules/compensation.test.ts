@@ -1,0 +1,139 @@
+/** Which effects need a compensation, and which tasks are one. */
+import { describe, expect, test } from 'vitest';
+import { workflowFindings } from '../../../src/workflows/index.ts';
+import {
+  api,
+  caught,
+  choice,
+  Done,
+  errorsIn,
+  Failed,
+  isTrue,
+  machine,
+  read,
+  refund,
+  type States,
+  task,
+} from './definitions.ts';
+
+describe('an effect that stays after a failure', () => {
+  const reported = (states: States) =>
+    workflowFindings(read(machine(states)))
+      .findings.filter(({ rule }) => /^(missing|no)-compensation$/.test(rule))
+      .map(({ severity, rule, states: [name] }) => `${severity} ${rule} ${name}`);
+  const reviewed = (create: string, remove: string): States => ({
+    [create]: task('Review'),
+    Review: task('Accepted'),
+    Accepted: choice(isTrue('$.accepted'), 'Done', remove),
+    [remove]: task('Failed'),
+    Done,
+    Failed,
+  });
+
+  test.each([
+    ['ChargeCard', 'RefundCard', 'error'],
+    ['LaunchInstance', 'TerminateInstance', 'error'],
+    ['CreateDraft', 'DeleteDraft', 'warning'],
+  ])('%s, which only a Choice follows with %s: %s', (create, remove, severity) => {
+    expect(reported(reviewed(create, remove))).toEqual([`${severity} missing-compensation Review`]);
+  });
+
+  test('is an error if every success reverses it, and one finding if no Catch does', () => {
+    expect(
+      reported({
+        GrantAccess: task('Copy'),
+        Copy: task('Verify'),
+        Verify: task('Equal'),
+        Equal: choice(isTrue('$.equal'), 'RevokeAccess', 'Failed'),
+        RevokeAccess: task(null),
+        Failed,
+      }),
+    ).toEqual(['error missing-compensation Copy']);
+  });
+
+  test('is only a warning if it ends by itself', () => {
+    expect(
+      reported({
+        Up: task('Job', api('emr-serverless:startApplication.sync')),
+        Job: task('Down'),
+        Down: task(null, api('emr-serverless:stopApplication.sync')),
+      }),
+    ).toEqual(['warning missing-compensation Job']);
+  });
+
+  test.each<[string, States]>([
+    ['InventoryReserve', { InventoryReserve: task('Pack'), Pack: task(null) }],
+    ['ChargeFare', { ChargeFare: task('CreditDriver'), CreditDriver: task(null) }],
+    [
+      'UpdateInventory',
+      {
+        UpdateInventory: task('ChargeCard', caught('Failed')),
+        ChargeCard: task('Pack', caught('Failed')),
+        Pack: task(null, caught('RefundCard')),
+        ...refund,
+      },
+    ],
+  ])('%s needs a compensation', (name, states) => {
+    expect(reported(states)).toEqual([`error no-compensation ${name}`]);
+  });
+
+  test('a handler of its own may be the compensation of a step under another name', () => {
+    expect(
+      reported({
+        ProcessOrder: task('BookRoom', caught('UpdateOrderStatus')),
+        BookRoom: task('ChargeCard', caught('CancelRoom')),
+        ChargeCard: task(null, caught('RefundCard')),
+        RefundCard: task('CancelRoom'),
+        CancelRoom: task('UpdateOrderStatus'),
+        UpdateOrderStatus: task('Failed'),
+        Failed,
+      }),
+    ).toEqual([]);
+  });
+});
+
+test('a task that a loop always runs first is no compensation', () => {
+  const restart = machine({
+    StopInstance: task('Move'),
+    Move: task('StartInstance'),
+    StartInstance: task('Record'),
+    Record: task('More'),
+    More: choice(isTrue('$.more'), 'StopInstance', 'Done'),
+    Done,
+  });
+  expect([...workflowFindings(read(restart)).undoing]).toEqual([]);
+});
+
+test('two operations of which the input selects one are no pair', () => {
+  const dispatcher = machine({
+    Which: choice(isTrue('$.attach'), 'AttachPolicy', 'DetachPolicy'),
+    AttachPolicy: task('More'),
+    DetachPolicy: task('Record'),
+    Record: task('More'),
+    More: choice(isTrue('$.more'), 'Which', 'Done'),
+    Done,
+  });
+  expect([...workflowFindings(read(dispatcher)).undoing]).toEqual([]);
+});
+
+test('of several temporary resources, the one that no task deletes is reported', () => {
+  const things = ['Dataset', 'DatasetGroup', 'Predictor', 'Forecast'];
+  const leaked = (deleted: readonly string[]) => {
+    const actions = [
+      ...things.map((one) => `create${one}`),
+      ...deleted.map((one) => `delete${one}`),
+    ];
+    const states = actions.map((one, index) => [
+      one,
+      task(actions[index + 1] ?? null, api(`aws-sdk:forecast:${one}`)),
+    ]);
+    return errorsIn(machine(Object.fromEntries(states)))
+      .filter(({ rule }) => rule === 'no-compensation')
+      .map(({ states: [first] }) => first);
+  };
+  expect([things, things.slice(1), things.slice(2)].map(leaked)).toEqual([
+    [],
+    ['createDataset'],
+    [],
+  ]);
+});

@@ -1,0 +1,39 @@
+/** Builders of small definitions in Amazon States Language. */
+import { readWorkflow, workflowFindings } from '../../../src/workflows/index.ts';
+
+export type States = Readonly<Record<string, object>>;
+
+export const lambda = 'arn:aws:lambda:eu-west-1:123456789012:function:work';
+export const api = (action: string) => ({ Resource: `arn:aws:states:::${action}` });
+export const callback = api('sqs:sendMessage.waitForTaskToken');
+export const task = (Next: string | null, ...more: readonly object[]) =>
+  Object.assign(
+    { Type: 'Task', Resource: lambda },
+    Next === null ? { End: true } : { Next },
+    ...more,
+  );
+export const caught = (Next: string, error = 'States.ALL', more: object = {}) => ({
+  Catch: [{ ErrorEquals: [error], Next, ...more }],
+});
+export const retried = (error = 'States.ALL') => ({ Retry: [{ ErrorEquals: [error] }] });
+export const choice = (rule: object, Next: string, Default: string) => ({
+  Type: 'Choice',
+  Choices: [{ ...rule, Next }],
+  Default,
+});
+export const machine = (States: States, more: object = {}) => ({
+  StartAt: Object.keys(States)[0],
+  States,
+  ...more,
+});
+export const parallel = (branches: readonly States[], more: object) => ({
+  Type: 'Parallel',
+  Branches: branches.map((one) => machine(one)),
+  ...more,
+});
+export const [Done, Failed] = [{ Type: 'Succeed' }, { Type: 'Fail', Error: 'Failed' }];
+export const refund = { RefundCard: task('Failed', retried()), Failed };
+export const isTrue = (Variable: string) => ({ Variable, BooleanEquals: true });
+export const read = (definition: object) => readWorkflow(JSON.stringify(definition), 'test');
+export const errorsIn = (definition: object) =>
+  workflowFindings(read(definition)).findings.filter(({ severity }) => severity === 'error');

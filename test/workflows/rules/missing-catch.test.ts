@@ -1,0 +1,112 @@
+/** When a step without a Catch is an error. */
+import { describe, expect, test } from 'vitest';
+import {
+  api,
+  caught,
+  choice,
+  errorsIn,
+  Failed,
+  machine,
+  parallel,
+  type States,
+  task,
+} from './definitions.ts';
+
+describe('a step without a Catch, beside others without one', () => {
+  const reported = (states: States) =>
+    errorsIn(machine({ ...states, NotifyFailure: task('Failed'), Failed })).map(
+      ({ rule, states: [name] }) => `${rule} ${name}`,
+    );
+  const handled = caught('NotifyFailure');
+
+  test('is an error if it skips the report of a failure, unless it only updates or reads', () => {
+    expect(
+      reported({
+        GetJob: task('MarkRunning', api('dynamodb:getItem')),
+        MarkRunning: task('Transcribe', api('dynamodb:updateItem')),
+        Transcribe: task('Merge', handled),
+        Merge: task('Summarize'),
+        Summarize: task('Success'),
+        Success: task(null),
+      }),
+    ).toEqual(['missing-catch Merge', 'missing-catch Summarize']);
+  });
+
+  test.each([
+    ['first', choice({ Variable: '$.ok', IsPresent: true }, 'SendAlert', 'NotifyFailure')],
+    ['last', choice({ Variable: '$.Error', IsPresent: true }, 'NotifyFailure', 'SendAlert')],
+  ])('is not sent to the success branch, the %s of a Choice on the outcome', (_, Outcome) => {
+    const errors = (failureBranch: object) =>
+      errorsIn(
+        machine({
+          Crawl: task('Ingest'),
+          Ingest: task('Outcome', caught('Outcome')),
+          Outcome,
+          SendAlert: task(null),
+          NotifyFailure: failureBranch,
+        }),
+      ).map(({ what }) => what);
+    expect(errors(task(null))).toEqual([
+      'if Crawl fails, NotifyFailure does not run, although it handles the errors of Ingest',
+    ]);
+    expect(errors(Failed)).toEqual([]);
+  });
+
+  test('also in a fallback, and where the other error paths meet later', () => {
+    expect(
+      reported({
+        FindCached: task('Render', caught('Compute', 'NotFound')),
+        Compute: task('Render'),
+        Render: task('Upload', caught('LogRenderError', 'RenderError')),
+        Upload: task(null, caught('NotifyFailure', 'UploadError')),
+        LogRenderError: task('NotifyFailure'),
+      }),
+    ).toEqual(['missing-catch Compute']);
+  });
+
+  test('also if it deletes something, or the Catch of a Map around it would end all items', () => {
+    expect(
+      reported({
+        DeleteVpc: task('Enroll'),
+        Enroll: task('Enable', handled),
+        Enable: task(null, handled),
+      }),
+    ).toEqual(['missing-catch DeleteVpc']);
+    const itemError = caught('SendItemError');
+    const ItemProcessor = machine({
+      Fetch: task('Convert', itemError),
+      Convert: task('Measure', itemError),
+      Measure: task('Store'),
+      Store: task(null, itemError),
+      SendItemError: task(null),
+    });
+    expect(reported({ Each: { Type: 'Map', ItemProcessor, End: true, ...handled } })).toEqual([
+      'missing-catch Measure',
+    ]);
+  });
+
+  test('is none for a step that the error path runs too, or outside a `try` block', () => {
+    expect(
+      errorsIn(
+        machine({
+          Create: task('Configure', caught('RecordFailure')),
+          Configure: task('Reply', caught('RecordFailure')),
+          Reply: task(null),
+          RecordFailure: task('Reply'),
+        }),
+      ),
+    ).toEqual([]);
+    const Try = parallel([{ Work: task(null) }], { Next: 'Save', ...handled });
+    expect(reported({ Prepare: task('Try'), Try, Save: task(null) })).toEqual([]);
+  });
+
+  test('is none if the others catch one named error, or most steps have no Catch', () => {
+    const blurred = caught('NotifyFailure', 'Blurred');
+    expect(
+      reported({ Crop: task('Match', blurred), Match: task('Index', blurred), Index: task(null) }),
+    ).toEqual([]);
+    expect(
+      reported({ A: task('B', handled), B: task('C'), C: task('D'), D: task('E'), E: task(null) }),
+    ).toEqual([]);
+  });
+});
