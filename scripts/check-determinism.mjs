@@ -59,10 +59,10 @@ function parse(text) {
 function otherNode(version) {
   const npm = process.env.npm_execpath;
   if (npm === undefined) fail('start this script with `npm run check:determinism`');
-  const print = 'process.stdout.write(JSON.stringify([process.version, process.execPath]))';
+  const printScript = 'process.stdout.write(JSON.stringify([process.version, process.execPath]))';
   const options = ['exec', '--yes', '--package', `node@${version}`, '--', 'node', '-e'];
   try {
-    const output = execFileSync(process.execPath, [npm, ...options, print], {
+    const output = execFileSync(process.execPath, [npm, ...options, printScript], {
       cwd: root,
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -78,7 +78,7 @@ function otherNode(version) {
   }
 }
 
-function fail(sentence) {
-  console.error(`check:determinism: ${sentence}`);
+function fail(message) {
+  console.error(`check:determinism: ${message}`);
   process.exit(1);
 }

@@ -12,7 +12,7 @@ import { formatMessage } from 'publint/utils';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const packageJson = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-const temporary = mkdtempSync(join(tmpdir(), 'counterpoint-package-'));
+const tempDir = mkdtempSync(join(tmpdir(), 'counterpoint-package-'));
 
 try {
   step('npm pack');
@@ -20,15 +20,15 @@ try {
   step('publint');
   await lintPackage();
   step('npm install of the packed file in an empty folder');
-  const user = install(tarball);
-  checkLinks(join(user, 'node_modules/counterpoint'));
-  checkCommands(user);
+  const projectDir = install(tarball);
+  checkLinks(join(projectDir, 'node_modules/counterpoint'));
+  checkCommands(projectDir);
   step('import and require of every entry point');
-  checkEntryPoints(user);
-  followLesson(user);
-  checkSite(user);
+  checkEntryPoints(projectDir);
+  followLesson(projectDir);
+  checkSite(projectDir);
   step('the types of a system of the user');
-  checkTypes(user);
+  checkTypes(projectDir);
   step('npm install from git in an empty folder');
   installFromGit();
   console.log('check:package: the package works, packed and from git');
@@ -36,14 +36,14 @@ try {
   console.error(`check:package: ${error.message}`);
   process.exitCode = 1;
 } finally {
-  rmSync(temporary, { recursive: true, force: true });
+  rmSync(tempDir, { recursive: true, force: true });
 }
 
 function pack() {
-  npm(root, ['pack', '--pack-destination', temporary]);
-  const tarballs = readdirSync(temporary).filter((name) => name.endsWith('.tgz'));
+  npm(root, ['pack', '--pack-destination', tempDir]);
+  const tarballs = readdirSync(tempDir).filter((name) => name.endsWith('.tgz'));
   if (tarballs.length !== 1) throw new Error(`npm pack left ${tarballs.length} tarballs, not 1`);
-  return join(temporary, tarballs[0]);
+  return join(tempDir, tarballs[0]);
 }
 
 async function lintPackage() {
@@ -59,31 +59,31 @@ async function lintPackage() {
 }
 
 /** Installs the package in an empty folder, with the commands of the README. */
-function install(what) {
-  const user = mkdtempSync(join(temporary, 'user-'));
-  npm(user, ['install', what]);
-  return user;
+function install(packageSpec) {
+  const projectDir = mkdtempSync(join(tempDir, 'user-'));
+  npm(projectDir, ['install', packageSpec]);
+  return projectDir;
 }
 
 /**
  * Every relative link of every page must lead to a file in the package. test/examples/docs-links checks the anchors.
  */
-function checkLinks(installed) {
-  const links = readdirSync(installed, { recursive: true, encoding: 'utf8' })
+function checkLinks(packageDir) {
+  const links = readdirSync(packageDir, { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.md') && !path.startsWith('node_modules'))
     .flatMap((page) => {
-      const text = readFileSync(join(installed, page), 'utf8').replace(/^```[\s\S]*?^```/gm, '');
+      const text = readFileSync(join(packageDir, page), 'utf8').replace(/^```[\s\S]*?^```/gm, '');
       const found = text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g);
       return [...found].map(([, target]) => ({ page, target }));
     });
   step(`${links.length} relative links in the pages of the package`);
   if (links.length === 0) throw new Error('the package has no pages with links');
-  const dead = links
-    .filter(({ page, target }) => !existsSync(join(installed, dirname(page), target)))
+  const deadLinks = links
+    .filter(({ page, target }) => !existsSync(join(packageDir, dirname(page), target)))
     .map(({ page, target }) => `  ${page}: ${target}`);
-  if (dead.length > 0)
+  if (deadLinks.length > 0)
     throw new Error(
-      `dead links; add their targets to "files" in package.json:\n${dead.join('\n')}`,
+      `dead links; add their targets to "files" in package.json:\n${deadLinks.join('\n')}`,
     );
 }
 
@@ -91,21 +91,21 @@ function checkLinks(installed) {
  * Imports each entry point in a separate process, so that `require` cannot depend on what an earlier `import` has
  * loaded.
  */
-function checkEntryPoints(user) {
+function checkEntryPoints(projectDir) {
   for (const path of Object.keys(packageJson.exports).filter((one) => one !== './package.json')) {
     // Only fuzzing needs the optional peer dependency.
     if (path === './fuzzing')
-      npm(user, ['install', `fast-check@${packageJson.devDependencies['fast-check']}`]);
+      npm(projectDir, ['install', `fast-check@${packageJson.devDependencies['fast-check']}`]);
     const name = JSON.stringify(path.replace('.', 'counterpoint'));
     const script = `const required = Object.keys(require(${name}));
       import(${name}).then((all) => assert.deepEqual(required, Object.keys(all)));`;
-    run(process.execPath, ['--eval', script], user);
+    run(process.execPath, ['--eval', script], projectDir);
   }
 }
 
 /** Runs the main commands and a system of the user, and compares exit codes and output. */
-function checkCommands(user) {
-  writeFileSync(join(user, 'first.ts'), firstSystem());
+function checkCommands(projectDir) {
+  writeFileSync(join(projectDir, 'first.ts'), firstSystem());
   const calls = [
     ['--help', 0, 'npx counterpoint run two-phase-commit'],
     ['compare two-phase-commit --quick', 0, 'published figures match'],
@@ -122,37 +122,46 @@ function checkCommands(user) {
     ['lab 3 --solution', 0, '10 of 10 points'],
     ['compare first.ts payment.ts --quick --out own', 1, 'the checker'],
   ];
-  for (const [line, code, says] of calls) {
+  for (const [line, code, expectedText] of calls) {
     step(`npx counterpoint ${line}`);
     // --no: never fetch another package of this name when ours lacks its command.
-    const called = ['exec', '--no', '--', 'counterpoint', ...line.split(' ')];
-    const output = npm(user, called, code).replace(/\s+/g, ' ');
-    if (!output.includes(says)) throw new Error(`it does not say "${says}":\n${output}`);
+    const npmArguments = ['exec', '--no', '--', 'counterpoint', ...line.split(' ')];
+    const output = npm(projectDir, npmArguments, code).replace(/\s+/g, ' ');
+    if (!output.includes(expectedText))
+      throw new Error(`it does not say "${expectedText}":\n${output}`);
   }
-  if (/npm run/.test(readFileSync(join(user, 'report/index.html'), 'utf8')))
+  if (/npm run/.test(readFileSync(join(projectDir, 'report/index.html'), 'utf8')))
     throw new Error('the report names `npm run`, which the reader of an installed package lacks');
 }
 
 /** Copies the parts of the last lesson into a file and types its commands, as its reader does. */
-function followLesson(user) {
+function followLesson(projectDir) {
   step('lesson 12, followed to its end');
   const test = 'the file and the commands of the lesson end with a proof';
-  const said = testInstalled(user, ['--mode', 'integration', '12-your-own-system', '-t', test]);
-  if (!said.includes('1 passed')) throw new Error(`the test of the lesson did not run:\n${said}`);
+  const output = testInstalled(projectDir, [
+    '--mode',
+    'integration',
+    '12-your-own-system',
+    '-t',
+    test,
+  ]);
+  if (!output.includes('1 passed'))
+    throw new Error(`the test of the lesson did not run:\n${output}`);
 }
 
 /** Writes the site from the installed package, and verifies that no build tools were installed with it. */
-function checkSite(user) {
+function checkSite(projectDir) {
   step('npx counterpoint site: its links, and its pages in a browser');
   for (const tool of ['typedoc', 'codemirror', '@observablehq', 'vite'])
-    if (existsSync(join(user, 'node_modules', tool))) throw new Error(`${tool} was installed`);
-  testInstalled(user, ['--mode', 'deep', 'deep/site']);
+    if (existsSync(join(projectDir, 'node_modules', tool)))
+      throw new Error(`${tool} was installed`);
+  testInstalled(projectDir, ['--mode', 'deep', 'deep/site']);
 }
 
 /** Runs tests on the installed package instead of the checkout. */
-function testInstalled(user, options) {
+function testInstalled(projectDir, options) {
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
-  process.env.COUNTERPOINT_INSTALLED = user;
+  process.env.COUNTERPOINT_INSTALLED = projectDir;
   const output = run(process.execPath, [vitest, 'run', ...options], root);
   delete process.env.COUNTERPOINT_INSTALLED;
   return output;
@@ -167,13 +176,13 @@ function firstSystem() {
 }
 
 /** Emits declarations, like a project whose packages depend on one another. */
-function checkTypes(user) {
+function checkTypes(projectDir) {
   const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
   const options =
     '--noEmit --strict --skipLibCheck --declaration --module nodenext --target es2023 first.ts typed.ts';
   // The type of this exported system names every kind of effect.
   writeFileSync(
-    join(user, 'typed.ts'),
+    join(projectDir, 'typed.ts'),
     `import { defineProcess, defineSystem, type Effect, send } from 'counterpoint';
 import { emit, setup } from 'xstate';
 const machine = setup({ types: { emitted: {} as Effect<{ type: 'PING' }> } }).createMachine({
@@ -183,8 +192,8 @@ const nodes = () => ({ a: defineProcess({ machine }), b: defineProcess({ machine
 export const system = defineSystem({ name: 'typed', nodes });
 `,
   );
-  writeFileSync(join(user, 'package.json'), '{ "type": "module" }\n');
-  run(process.execPath, [compiler, ...options.split(' ')], user);
+  writeFileSync(join(projectDir, 'package.json'), '{ "type": "module" }\n');
+  run(process.execPath, [compiler, ...options.split(' ')], projectDir);
 }
 
 /** dist/ is not in git: npm builds it in a clone that has the development dependencies. */
@@ -193,8 +202,8 @@ function installFromGit() {
     console.log('  this folder is not a git repository, so this step was skipped');
     return;
   }
-  const user = install(`git+${pathToFileURL(root).href.replace(/\/$/, '')}`);
-  npm(user, ['exec', '--no', '--', 'counterpoint', 'run', 'two-phase-commit', '--seed', '1']);
+  const projectDir = install(`git+${pathToFileURL(root).href.replace(/\/$/, '')}`);
+  npm(projectDir, ['exec', '--no', '--', 'counterpoint', 'run', 'two-phase-commit', '--seed', '1']);
 }
 
 /** Runs npm through Node, because npm.cmd cannot be started without a shell on Windows. */
@@ -210,7 +219,7 @@ function run(command, options, folder, code = 0) {
   const userEnvironment = Object.entries(process.env).filter(
     ([name]) => !/^(npm_(config_local_prefix|package_|lifecycle_|command)|INIT_CWD)/i.test(name),
   );
-  const words = [command, ...options].join(' ');
+  const commandLine = [command, ...options].join(' ');
   let ended = { status: 0, stdout: '' };
   try {
     ended.stdout = execFileSync(command, options, {
@@ -225,7 +234,9 @@ function run(command, options, folder, code = 0) {
   }
   if (ended.status === code) return ended.stdout;
   const output = `${ended.stdout ?? ''}${ended.stderr ?? ''}`.trim();
-  throw new Error(`${words}\nended with ${ended.status}, not ${code}\n${output || ended.message}`);
+  throw new Error(
+    `${commandLine}\nended with ${ended.status}, not ${code}\n${output || ended.message}`,
+  );
 }
 
 function step(name) {

@@ -22,13 +22,13 @@ export async function compileSources(root = fileURLToPath(new URL('..', import.m
   // Take the timestamps before reading the files, so that a file that changes meanwhile is recompiled at the next
   // start.
   const now = stamps(sources);
-  const isOther = before[''] !== now[''];
+  const needsFullBuild = before[''] !== now[''];
   const changed = Object.keys(now).filter(
-    (name) => name && (isOther || before[name] !== now[name]),
+    (name) => name && (needsFullBuild || before[name] !== now[name]),
   );
-  const gone = Object.keys(before).filter((name) => !(name in now));
-  if (!isOther && changed.length + gone.length === 0) return;
-  for (const name of gone) rmSync(join(compiled, name.replace(/\.ts$/, '.js')), { force: true });
+  const removed = Object.keys(before).filter((name) => !(name in now));
+  if (!needsFullBuild && changed.length + removed.length === 0) return;
+  for (const name of removed) rmSync(join(compiled, name.replace(/\.ts$/, '.js')), { force: true });
   for (const { path, contents } of await compile(changed, sources, compiled)) write(path, contents);
   write(stampFile, JSON.stringify(now));
 }
@@ -88,7 +88,7 @@ const importsOfJavaScript = {
 
 function write(path, contents) {
   mkdirSync(dirname(path), { recursive: true });
-  const unfinished = `${path}.${process.pid}`;
-  writeFileSync(unfinished, contents);
-  renameSync(unfinished, path);
+  const tempPath = `${path}.${process.pid}`;
+  writeFileSync(tempPath, contents);
+  renameSync(tempPath, path);
 }

@@ -192,8 +192,8 @@ export function compileCore(files) {
     ...section(
       10,
       encodeVector(
-        defined.map((each) => {
-          const body = compileBody(each, { constants, globals, functions });
+        defined.map((definition) => {
+          const body = compileBody(definition, { constants, globals, functions });
           return [...encodeUnsigned(body.length), ...body];
         }),
       ),
@@ -213,20 +213,20 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
   let locals = parameters.length;
   let scope = new Map(parameters.map(({ name }, index) => [name.text, index]));
   /** The label at which an inlined function returns. */
-  let returns;
+  let returnLabel;
   /** The enclosing blocks: the names of loop labels, or undefined. */
   const labels = [];
-  const enter = (what, label) => {
-    emit(what, emptyBlockType);
+  const enter = (opcode, label) => {
+    emit(opcode, emptyBlockType);
     labels.push(label);
   };
   const leave = () => {
     emit(op.end);
     labels.pop();
   };
-  const jump = (how, label) => {
+  const jump = (opcode, label) => {
     const depth = labels.length - 1 - labels.lastIndexOf(label);
-    emit(how, ...encodeUnsigned(depth));
+    emit(opcode, ...encodeUnsigned(depth));
   };
 
   /** Pushes a variable's value onto the stack, or pops a value into it. */
@@ -250,46 +250,46 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     emit(op.const, 2, op.shiftLeft);
     return isSum ? 4 * Number(node.right.text) : 0;
   };
-  const assign = (target, put) => {
+  const assign = (target, emitValue) => {
     if (!ts.isIdentifier(target)) throw compileError(target);
-    put();
+    emitValue();
     access(target, true);
   };
   /** Compiles a call. Returns whether the call leaves a value on the stack. */
-  const call = ({ expression, arguments: given }) => {
+  const call = ({ expression, arguments: args }) => {
     const name = expression.getText();
-    const called = functions.get(name);
-    if ((called?.parameters ?? instructions.get(name)) !== given.length)
+    const callee = functions.get(name);
+    if ((callee?.parameters ?? instructions.get(name)) !== args.length)
       throw compileError(expression.parent);
     if (name === 'load' || name === 'store') {
-      const offset = address(given[0]);
-      if (name === 'store') value(given[1]);
+      const offset = address(args[0]);
+      if (name === 'store') value(args[1]);
       emit(name === 'load' ? op.load : op.store, 2, ...encodeUnsigned(offset));
       return name === 'load';
     }
-    for (const one of given) value(one);
-    if (called?.inlined !== undefined) inline(called);
-    else if (called !== undefined) emit(op.call, ...encodeUnsigned(called.index));
+    for (const one of args) value(one);
+    if (callee?.inlined !== undefined) inline(callee);
+    else if (callee !== undefined) emit(op.call, ...encodeUnsigned(callee.index));
     else if (name === 'Math.imul') emit(0x6c);
     else if (name === 'pages') emit(op.pages, 0);
     else emit(op.grow, 0);
-    return !called?.isVoid;
+    return !callee?.isVoid;
   };
   /** Inlines the body of a function whose arguments are on the stack. */
   const inline = ({ inlined, isVoid }) => {
-    const outer = { scope, returns };
+    const outer = { scope, returns: returnLabel };
     scope = new Map();
     for (const { name } of [...inlined.parameters].reverse()) {
       scope.set(name.text, locals);
       emit(op.set, ...encodeUnsigned(locals++));
     }
-    returns = `return ${labels.length}`;
+    returnLabel = `return ${labels.length}`;
     emit(op.block, isVoid ? emptyBlockType : i32);
-    labels.push(returns);
+    labels.push(returnLabel);
     statement(inlined.body);
     if (!isVoid) emit(op.unreachable);
     leave();
-    ({ scope, returns } = outer);
+    ({ scope, returns: returnLabel } = outer);
   };
   const value = (node) => {
     if (ts.isParenthesizedExpression(node)) value(node.expression);
@@ -311,7 +311,7 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
       emit(op.subtract);
     } else if (ts.isConditionalExpression(node)) {
       value(node.condition);
-      choice(
+      emitIfElse(
         () => value(node.whenTrue),
         () => value(node.whenFalse),
       );
@@ -319,7 +319,7 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     else throw compileError(node);
   };
   /** Selects one of two values by the condition on the stack. */
-  const choice = (whenTrue, whenFalse) => {
+  const emitIfElse = (whenTrue, whenFalse) => {
     emit(op.if, i32);
     labels.push(undefined);
     whenTrue();
@@ -333,12 +333,12 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     if (kind === Kind.AmpersandAmpersandToken || kind === Kind.BarBarToken) {
       const other = () => value(right);
       value(left);
-      if (kind === Kind.AmpersandAmpersandToken) choice(other, () => emit(op.const, 0));
+      if (kind === Kind.AmpersandAmpersandToken) emitIfElse(other, () => emit(op.const, 0));
       else {
         // `a || b` is the value of `a`, not 1.
         const saved = encodeUnsigned(locals++);
         emit(op.tee, ...saved);
-        choice(() => emit(op.get, ...saved), other);
+        emitIfElse(() => emit(op.get, ...saved), other);
       }
       return;
     }
@@ -381,42 +381,42 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
       emit(op.set, ...encodeUnsigned(local));
     }
   };
-  const within = (work) => {
+  const withScope = (action) => {
     const outer = scope;
     scope = new Map(outer);
-    work();
+    action();
     scope = outer;
   };
   /**
-   * Jumps if the condition equals `isHeld`. Compiles `&&` and `||` to branches, which is faster than computing a value.
+   * Jumps if the condition equals `jumpsOn`. Compiles `&&` and `||` to branches, which is faster than computing a value.
    */
-  const jumpIf = (node, isHeld, label) => {
+  const jumpIf = (node, jumpsOn, label) => {
     const kind = node.operatorToken?.kind;
-    if (ts.isParenthesizedExpression(node)) jumpIf(node.expression, isHeld, label);
+    if (ts.isParenthesizedExpression(node)) jumpIf(node.expression, jumpsOn, label);
     else if (kind === Kind.AmpersandAmpersandToken || kind === Kind.BarBarToken) {
       const isDecidedBy = kind === Kind.BarBarToken;
-      if (isDecidedBy === isHeld) {
-        jumpIf(node.left, isHeld, label);
-        jumpIf(node.right, isHeld, label);
+      if (isDecidedBy === jumpsOn) {
+        jumpIf(node.left, jumpsOn, label);
+        jumpIf(node.right, jumpsOn, label);
         return;
       }
       const other = Symbol();
       enter(op.block, other);
       jumpIf(node.left, isDecidedBy, other);
-      jumpIf(node.right, isHeld, label);
+      jumpIf(node.right, jumpsOn, label);
       leave();
     } else {
       value(node);
-      if (!isHeld) emit(op.isZero);
+      if (!jumpsOn) emit(op.isZero);
       jump(op.brIf, label);
     }
   };
-  const loop = (condition, statement_, increment) => {
+  const loop = (condition, loopBody, increment) => {
     enter(op.block, 'break');
     enter(op.loop, 'again');
     if (condition !== undefined) jumpIf(condition, false, 'break');
     enter(op.block, 'continue');
-    statement(statement_);
+    statement(loopBody);
     leave();
     if (increment !== undefined) effect(increment);
     jump(op.br, 'again');
@@ -424,7 +424,7 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     leave();
   };
   const statement = (node) => {
-    if (ts.isBlock(node)) within(() => node.statements.forEach(statement));
+    if (ts.isBlock(node)) withScope(() => node.statements.forEach(statement));
     else if (ts.isVariableStatement(node)) declare(node.declarationList);
     else if (ts.isExpressionStatement(node)) effect(node.expression);
     else if (ts.isIfStatement(node)) {
@@ -440,7 +440,7 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
       leave();
     } else if (ts.isWhileStatement(node)) loop(node.expression, node.statement);
     else if (ts.isForStatement(node))
-      within(() => {
+      withScope(() => {
         if (node.initializer !== undefined)
           if (ts.isVariableDeclarationList(node.initializer)) declare(node.initializer);
           else effect(node.initializer);
@@ -450,15 +450,19 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     else if (ts.isContinueStatement(node)) jump(op.br, 'continue');
     else if (ts.isReturnStatement(node)) {
       if (node.expression !== undefined) value(node.expression);
-      if (returns === undefined) emit(op.return);
-      else jump(op.br, returns);
+      if (returnLabel === undefined) emit(op.return);
+      else jump(op.br, returnLabel);
     } else throw compileError(node);
   };
   statement(body);
   // Never reached: a function with a result has returned before the end of its body.
   if (type.kind !== Kind.VoidKeyword) emit(op.unreachable);
-  const own = locals - parameters.length;
-  return [...encodeVector(own === 0 ? [] : [[...encodeUnsigned(own), i32]]), ...code, op.end];
+  const extraLocals = locals - parameters.length;
+  return [
+    ...encodeVector(extraLocals === 0 ? [] : [[...encodeUnsigned(extraLocals), i32]]),
+    ...code,
+    op.end,
+  ];
 }
 
 function isDeclared({ modifiers }) {

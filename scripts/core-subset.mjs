@@ -105,8 +105,8 @@ function isTruncated(node) {
   return truncatingOperators.has(kind);
 }
 
-export function compileError(node, why = 'is not supported') {
+export function compileError(node, reason = 'is not supported') {
   const { line } = node.getSourceFile().getLineAndCharacterOfPosition(node.getStart());
-  const where = `${node.getSourceFile().fileName}, line ${line + 1}`;
-  return new Error(`the search core, ${where}: "${node.getText()}" ${why}`);
+  const location = `${node.getSourceFile().fileName}, line ${line + 1}`;
+  return new Error(`the search core, ${location}: "${node.getText()}" ${reason}`);
 }

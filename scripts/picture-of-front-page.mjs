@@ -29,7 +29,7 @@ async function pixelsOf(file) {
   try {
     const seen = await chrome.newPage({ colorScheme: 'light', viewport: { width, height } });
     await seen.goto(pathToFileURL(file).href);
-    const shot = await seen.screenshot();
+    const screenshot = await seen.screenshot();
     // Decode the screenshot in the browser, and read its pixels from a canvas.
     const canvas = await chrome.newPage();
     const pixels = await canvas.evaluate(
@@ -37,15 +37,15 @@ async function pixelsOf(file) {
         const image = new Image();
         image.src = url;
         await image.decode();
-        const drawn = new OffscreenCanvas(image.width, image.height).getContext('2d');
-        drawn.drawImage(image, 0, 0);
-        const { data: bytes } = drawn.getImageData(0, 0, image.width, image.height);
+        const context = new OffscreenCanvas(image.width, image.height).getContext('2d');
+        context.drawImage(image, 0, 0);
+        const { data: bytes } = context.getImageData(0, 0, image.width, image.height);
         let text = '';
         for (let at = 0; at < bytes.length; at += 8192)
           text += String.fromCharCode(...bytes.subarray(at, at + 8192));
         return btoa(text);
       },
-      `data:image/png;base64,${shot.toString('base64')}`,
+      `data:image/png;base64,${screenshot.toString('base64')}`,
     );
     return { data: Buffer.from(pixels, 'base64'), size: { width, height } };
   } finally {
@@ -65,13 +65,13 @@ function pngOf(pixels, { width: columns, height: rows }) {
     .sort((a, b) => b[1] - a[1] || a[0] - b[0])
     .slice(0, 256)
     .map(([colour]) => colour);
-  const places = new Map(palette.map((colour, place) => [colour, place]));
+  const paletteIndex = new Map(palette.map((colour, place) => [colour, place]));
   const lines = Buffer.alloc((columns + 1) * rows);
   for (let row = 0; row < rows; row++)
     for (let column = 0; column < columns; column++) {
       const colour = colourAt(row * columns + column);
-      if (!places.has(colour)) places.set(colour, nearest(colour, palette));
-      lines[row * (columns + 1) + column + 1] = places.get(colour);
+      if (!paletteIndex.has(colour)) paletteIndex.set(colour, nearest(colour, palette));
+      lines[row * (columns + 1) + column + 1] = paletteIndex.get(colour);
     }
   const header = Buffer.alloc(13);
   header.writeUInt32BE(columns, 0);
@@ -93,17 +93,17 @@ function channelsOf(colour) {
 }
 
 function nearest(colour, palette) {
-  const own = channelsOf(colour);
+  const channels = channelsOf(colour);
   const distances = palette.map((one) =>
-    channelsOf(one).reduce((sum, channel, index) => sum + (channel - own[index]) ** 2, 0),
+    channelsOf(one).reduce((sum, channel, index) => sum + (channel - channels[index]) ** 2, 0),
   );
   return distances.indexOf(Math.min(...distances));
 }
 
 function chunk(name, content) {
-  const named = Buffer.concat([Buffer.from(name, 'latin1'), content]);
+  const typeAndData = Buffer.concat([Buffer.from(name, 'latin1'), content]);
   const [length, sum] = [Buffer.alloc(4), Buffer.alloc(4)];
   length.writeUInt32BE(content.length);
-  sum.writeUInt32BE(crc32(named));
-  return Buffer.concat([length, named, sum]);
+  sum.writeUInt32BE(crc32(typeAndData));
+  return Buffer.concat([length, typeAndData, sum]);
 }

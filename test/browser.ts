@@ -8,11 +8,11 @@ import { chromiumPath } from './prerequisites.ts';
 /**
  * Only a failing test waits this long. The defaults of Playwright and `expect.poll` are too short for a loaded machine.
  */
-export const patience = { timeout: 170_000, interval: 100 };
+export const pollOptions = { timeout: 170_000, interval: 100 };
 
 export function launchBrowser(): Promise<Browser> {
   const args = ['--no-sandbox', '--disable-gpu', '--disable-background-networking'];
-  return chromium.launch({ executablePath: chromiumPath, args, timeout: patience.timeout });
+  return chromium.launch({ executablePath: chromiumPath, args, timeout: pollOptions.timeout });
 }
 
 /** A page that adds its errors, and its requests to anything but a file or the loopback address, to `problems`. */
@@ -22,7 +22,7 @@ export async function newPage(
   options: BrowserContextOptions = {},
 ): Promise<Page> {
   const page = await browser.newPage(options);
-  page.setDefaultTimeout(patience.timeout);
+  page.setDefaultTimeout(pollOptions.timeout);
   page.on('pageerror', ({ message }) => problems.push(message));
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
   page.on('request', (request) => {

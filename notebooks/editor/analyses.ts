@@ -29,7 +29,7 @@ import {
 import { unhandledWarning } from '../../src/cli/output/unhandled.ts';
 import type { Lab, Rules } from '../../src/labs/index.ts';
 import { configurationsOf } from '../../src/model/system/configurations.ts';
-import { linkedRun } from '../../src/reports/page/run-link.ts';
+import { decodeRunLink } from '../../src/reports/page/run-link.ts';
 import { story } from '../../src/reports/story/story.ts';
 import type { Exports } from './module.ts';
 import { type Finding, type Job, pairsOf, type Report, type Settings } from './protocol.ts';
@@ -57,7 +57,7 @@ const machineSummaries = {
 
 const width = 88;
 /** The page wraps paragraphs itself. */
-const unwrapped = 10_000;
+const noWrapWidth = 10_000;
 
 export async function analyse(job: Job, exports: Exports, progress: OnProgress): Promise<Analysis> {
   if (job.action === 'grade') return gradeLab(job.lab, exports as Rules, job.file);
@@ -94,10 +94,10 @@ const rowsOf = (properties: readonly PropertyVerdict[]): Report['properties'] =>
     note: propertyNote(property),
   }));
 
-const present = (notes: readonly string[]): readonly string[] =>
+const nonEmpty = (notes: readonly string[]): readonly string[] =>
   notes.map((note) => note.trim()).filter((note) => note !== '');
 
-const allOn = (system: AnySystem, report: Report): Analysis => ({
+const analysisFor = (system: AnySystem, report: Report): Analysis => ({
   report,
   systems: report.findings.map(() => system),
 });
@@ -109,10 +109,10 @@ function findingOf(title: string, system: AnySystem, file: RunFile): Finding {
 function runSystem(system: AnySystem, settings: Settings): Analysis {
   const result = withReportedVerdict(run(system, { ...runOptions(settings), trace: true }));
   const trace = story(result, { width, lines: 400 });
-  return allOn(system, {
+  return analysisFor(system, {
     verdict: result.verdict,
     summary: describeRunVerdict(result),
-    notes: present([notEvaluatedNote(system, result.properties, unwrapped)]),
+    notes: nonEmpty([notEvaluatedNote(system, result.properties, noWrapWidth)]),
     properties: rowsOf(result.properties),
     findings: [{ title: `The run with seed ${settings.seed}`, trace, run: runFileOf(result) }],
   });
@@ -150,16 +150,16 @@ function checkSystem(
   if (result.properties.length === 0) result = { ...result, verdict: 'unknown' };
   const parameters = describeSettings(result.parameters);
   const { growth, notAsked, lostContexts = [] } = result;
-  return allOn(system as AnySystem, {
+  return analysisFor(system as AnySystem, {
     verdict: result.verdict,
     summary: describeCheckVerdict(result, undefined),
-    notes: present([
+    notes: nonEmpty([
       `${describeStateCounts(result)}.`,
       parameters && `Parameters: ${parameters}`,
       result.verdict === 'unknown' && growth !== undefined
         ? `${growth.value} rose from ${growth.from} to ${growth.to} and may be unbounded; bound it in the machine.`
         : '',
-      unhandledWarning(result.unheard, unwrapped),
+      unhandledWarning(result.unheard, noWrapWidth),
       ...lostContexts.map(
         ({ property, process }) =>
           `Warning: "${property}" reads the context of ${process}, which a crash erases. Read its log instead.`,
@@ -201,9 +201,9 @@ async function fuzzSystem(
   progress: OnProgress,
 ): Promise<Analysis> {
   const { fuzzing } = await import('counterpoint/fuzzing');
-  const work = fuzzing(system, runOptions(settings));
-  let step = work.next();
-  for (; step.done !== true; step = work.next()) {
+  const fuzzer = fuzzing(system, runOptions(settings));
+  let step = fuzzer.next();
+  for (; step.done !== true; step = fuzzer.next()) {
     const { runs, of } = step.value;
     progress(() => `Fuzzing: ${runs} of ${of} runs`);
   }
@@ -220,19 +220,19 @@ async function fuzzSystem(
   const report = {
     verdict,
     summary: summaries[verdict],
-    notes: present([notEvaluatedNote(system, properties, unwrapped)]),
+    notes: nonEmpty([notEvaluatedNote(system, properties, noWrapWidth)]),
     properties: rowsOf(properties),
     findings,
   };
-  return { ...allOn(system, report), thrown: violations.find(({ error }) => error)?.error };
+  return { ...analysisFor(system, report), thrown: violations.find(({ error }) => error)?.error };
 }
 
 async function replayLink(system: AnySystem, link: string): Promise<Analysis> {
   try {
-    const file = await linkedRun(link, system.name);
+    const file = await decodeRunLink(link, system.name);
     const { violated, same } = replay(system, file);
     if (!same) throw new Error('it ends in a different state');
-    return allOn(system, {
+    return analysisFor(system, {
       verdict: violated.length > 0 ? 'violated' : 'unknown',
       summary:
         violated.length > 0
@@ -257,7 +257,7 @@ async function gradeLab(name: string, rules: Rules, file: string): Promise<Analy
     const heading = `${points} of ${maxPoints}: ${title}`;
     if (failure === undefined) return { title: heading, verdict: 'holds' };
     const { reason, hint, trace = '', file: run } = failure;
-    const details = present([reason, hint === undefined ? '' : `Hint: ${hint}`]);
+    const details = nonEmpty([reason, hint === undefined ? '' : `Hint: ${hint}`]);
     const finding = { title: heading, verdict: 'violated', details, trace } as const;
     return run === undefined ? finding : { ...finding, run };
   });

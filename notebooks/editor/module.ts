@@ -50,11 +50,11 @@ export async function loadModule(
   source: string,
   onThrow?: (problem: Problem) => void,
 ): Promise<Exports> {
-  const plain = transpile(source);
-  const code = onThrow === undefined ? plain : withCatches(plain);
+  const transpiled = transpile(source);
+  const code = onThrow === undefined ? transpiled : withCatches(transpiled);
   const loaded = new Map<string, Exports>();
   for (const [name, load] of Object.entries(modules))
-    if (source.includes(name)) loaded.set(name, strict(name, await load(), source));
+    if (source.includes(name)) loaded.set(name, strictExports(name, await load(), source));
   const require = (name: string): Exports => {
     const found = loaded.get(name);
     if (found !== undefined) return found;
@@ -65,7 +65,7 @@ export async function loadModule(
     throw new SourceError(message, lineWith(source, (text) => text.includes(name)) ?? 1);
   };
   const seen = new WeakSet<object>();
-  const thrown = (error: unknown, line: number): unknown => {
+  const reportThrown = (error: unknown, line: number): unknown => {
     if (!(error instanceof Error)) onThrow?.({ message: String(error), line });
     else if (!seen.has(error)) {
       seen.add(error);
@@ -78,7 +78,7 @@ export async function loadModule(
   // biome-ignore lint/security/noGlobalEval: running the reader's code is the purpose of this worker.
   const evaluate = globalThis.eval;
   const wrapped = `(async (exports, require, __thrown) => {${code}\n})\n//# sourceURL=${sourceUrl}`;
-  await evaluate(wrapped)(exports, require, thrown);
+  await evaluate(wrapped)(exports, require, reportThrown);
   return exports;
 }
 
@@ -118,26 +118,28 @@ function withCatches(code: string): string {
       );
   });
   let result = '';
-  let done = 0;
+  let offset = 0;
   for (const { at, text } of insertions.toSorted((a, b) => a.at - b.at)) {
-    result += code.slice(done, at) + text;
-    done = at;
+    result += code.slice(offset, at) + text;
+    offset = at;
   }
-  return result + code.slice(done);
+  return result + code.slice(offset);
 }
 
 /** Rejects a name that the module does not export, as an ES module would. */
-function strict(name: string, exports: Exports, source: string): Exports {
+function strictExports(name: string, exports: Exports, source: string): Exports {
   return new Proxy(
     { ...exports, __esModule: true },
     {
       get(target: Exports, key) {
         if (typeof key !== 'string' || key in target || key === 'then')
           return Reflect.get(target, key);
-        const suggested = closestName(key, Object.keys(exports));
-        const guess = suggested === undefined ? '' : `; did you mean "${suggested}"?`;
-        const isOld = name === 'xstate' && xstate4Exports.includes(key);
-        const hint = isOld ? '; that is XState 4, and the editor has version 5' : guess;
+        const suggestion = closestName(key, Object.keys(exports));
+        const didYouMean = suggestion === undefined ? '' : `; did you mean "${suggestion}"?`;
+        const isXState4Export = name === 'xstate' && xstate4Exports.includes(key);
+        const hint = isXState4Export
+          ? '; that is XState 4, and the editor has version 5'
+          : didYouMean;
         const line = lineWith(source, (text) => text.includes(key)) ?? 1;
         throw new SourceError(`${name} does not export "${key}"${hint}`, line);
       },
@@ -152,11 +154,11 @@ export function problemOf(error: unknown, source: string): Problem {
   const frame = error instanceof SourceError ? error.line : lineInStack(error);
   // XState rejects an unknown state in createMachine, many lines above the transition that names it.
   const state = /(?:Child state(?: node)?|Initial state node) ['"]([^'"]+)['"]/.exec(message)?.[1];
-  const quotes = (text: string): boolean =>
+  const mentionsState = (text: string): boolean =>
     [`'`, `"`, `.`].some(
-      (open) => text.includes(`${open}${state}'`) || text.includes(`${open}${state}"`),
+      (opener) => text.includes(`${opener}${state}'`) || text.includes(`${opener}${state}"`),
     );
-  const line = (state === undefined ? undefined : lineWith(source, quotes, frame)) ?? frame;
+  const line = (state === undefined ? undefined : lineWith(source, mentionsState, frame)) ?? frame;
   return line === undefined ? { message } : { message, line };
 }
 

@@ -26,18 +26,18 @@ ${navigationCss}`;
 
 /** Builds the files of the `assets` folder, keyed by their path in the site. */
 export async function bundle(pages: readonly CompiledPage[]): Promise<ReadonlyMap<string, string>> {
-  const served = pages.filter(({ workerScript }) => workerScript !== '');
+  const workerPages = pages.filter(({ workerScript }) => workerScript !== '');
   const worker = await bundleEntry({
-    ...Object.fromEntries(served.map(({ name, workerScript }) => [name, workerScript])),
+    ...Object.fromEntries(workerPages.map(({ name, workerScript }) => [name, workerScript])),
     editor: "import { serveEditor } from './editor/worker.ts'; serveEditor();",
-    entry: dispatch('self.name', ['editor', ...served.map(({ name }) => name)]),
+    entry: dispatchCode('self.name', ['editor', ...workerPages.map(({ name }) => name)]),
   });
   const names = pages.map(({ name }) => name);
   const main = await bundleEntry({
     ...Object.fromEntries(pages.map(({ name, script }) => [name, script])),
     'worker-script': `export const script = ${JSON.stringify(worker.js)};`,
     'styles.css': styles,
-    entry: `import 'virtual:styles.css';\n${dispatch('document.currentScript.dataset.page', names)}`,
+    entry: `import 'virtual:styles.css';\n${dispatchCode('document.currentScript.dataset.page', names)}`,
   });
   return new Map([
     ['assets/course.js', main.js],
@@ -47,7 +47,7 @@ export async function bundle(pages: readonly CompiledPage[]): Promise<ReadonlyMa
 }
 
 /** Generates code that imports the module named by the given expression. */
-function dispatch(expression: string, names: readonly string[]): string {
+function dispatchCode(expression: string, names: readonly string[]): string {
   const loaders = names.map((name) => `'${name}': () => import('virtual:${name}')`);
   return `({ ${loaders.join(', ')} })[${expression}]();`;
 }

@@ -36,9 +36,9 @@ export function cellsOf(markdown: string): readonly Cell[] {
   for (const [index, text] of markdown.split(/\r?\n/).entries()) {
     const line = index + 1;
     if (fence !== undefined) {
-      const ends = text.trim() === fence.mark;
+      const isClosingFence = text.trim() === fence.mark;
       if (!fence.isCell) prose.push(text);
-      else if (!ends) fence.body.push(text);
+      else if (!isClosingFence) fence.body.push(text);
       else {
         cells.push({
           mode: 'ts',
@@ -50,7 +50,7 @@ export function cellsOf(markdown: string): readonly Cell[] {
         });
         proseLine = line + 1;
       }
-      if (ends) fence = undefined;
+      if (isClosingFence) fence = undefined;
       continue;
     }
     fence = fenceIn(text, line);
@@ -100,14 +100,14 @@ export function titleOf(markdown: string): string {
  * all controls at their defaults, so the file is readable on its own; a test keeps the two in sync. On the page, the
  * expression replaces the text.
  */
-const valueInProse = /\*\*([^*]+)\*\*<!--\$\{([\s\S]+?)\}-->/g;
+const inlineValuePattern = /\*\*([^*]+)\*\*<!--\$\{([\s\S]+?)\}-->/g;
 /**
  * A static picture of the initial output of the cell above it, for readers of the file. The page shows the live one.
  */
-const figure = /^!\[[^\]]*\]\(figures\/([\w-]+\.svg)\)$/gm;
+const figurePattern = /^!\[[^\]]*\]\(figures\/([\w-]+\.svg)\)$/gm;
 
 /** An inline value: its text in the file, and the expression that the page computes. */
-export interface StatedValue {
+export interface InlineValue {
   readonly text: string;
   readonly expression: string;
   /** The offset of the expression from the start of the prose. */
@@ -115,26 +115,26 @@ export interface StatedValue {
 }
 
 /** The inline values in a piece of prose. */
-export function valuesOf(prose: string): readonly StatedValue[] {
-  return [...prose.matchAll(valueInProse)].map(
-    ({ 0: full, 1: text = '', 2: expression = '', index }) => ({
+export function valuesOf(prose: string): readonly InlineValue[] {
+  return [...prose.matchAll(inlineValuePattern)].map(
+    ({ 0: fullMatch, 1: text = '', 2: expression = '', index }) => ({
       text,
       expression,
-      offset: index + full.indexOf('${') + 2,
+      offset: index + fullMatch.indexOf('${') + 2,
     }),
   );
 }
 
 /** The file names of the figures in a piece of prose. */
 export function figuresOf(prose: string): readonly string[] {
-  return [...prose.matchAll(figure)].map(([, file = '']) => file);
+  return [...prose.matchAll(figurePattern)].map(([, file = '']) => file);
 }
 
 /**
  * A prediction, which the reader makes before the experiment shows the result. It is a block quote that begins with
  * **Predict first.** and has a list of options. The correct option is the first bold text in its `<details>`.
  */
-const prediction = /^> \*\*Predict first\.\*\*.*(?:\n>.*)*/gm;
+const predictionPattern = /^> \*\*Predict first\.\*\*.*(?:\n>.*)*/gm;
 const choice = /^- \[ \] (.+)$/gm;
 
 export interface Prediction {
@@ -145,7 +145,7 @@ export interface Prediction {
 
 /** The predictions of a lesson. */
 export function predictionsIn(markdown: string): readonly Prediction[] {
-  return [...markdown.matchAll(prediction)].map(([quoted]) => {
+  return [...markdown.matchAll(predictionPattern)].map(([quoted]) => {
     const [question = '', answer = ''] = withoutQuotes(quoted).split('<details>');
     return {
       choices: [...question.matchAll(choice)].map(([, text = '']) => text),
@@ -174,9 +174,12 @@ const asForm = (quoted: string): string =>
  */
 export function proseForPage(prose: string): string {
   return prose
-    .replace(prediction, asForm)
-    .replace(valueInProse, (_, __, expression: string) => `<strong>\${${expression}}</strong>`)
-    .replace(figure, '')
+    .replace(predictionPattern, asForm)
+    .replace(
+      inlineValuePattern,
+      (_, __, expression: string) => `<strong>\${${expression}}</strong>`,
+    )
+    .replace(figurePattern, '')
     .trim();
 }
 

@@ -15,7 +15,7 @@ export interface Evaluation {
 
 type Body = (...inputs: readonly unknown[]) => unknown;
 
-const untouched = (_: unknown, { value }: { readonly value?: unknown }) => ({ value });
+const defaultControl = (_: unknown, { value }: { readonly value?: unknown }) => ({ value });
 /** Controls have their initial value, or the first option if none is given. */
 const firstChoice = (
   choices: readonly unknown[],
@@ -34,20 +34,20 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
   const definers = new Map(
     [...compiled].flatMap(([cell, { outputs }]) => outputs.map((name) => [name, cell] as const)),
   );
-  const done = new Map<Cell, Promise<Ran>>();
+  const results = new Map<Cell, Promise<CellResult>>();
 
-  const named = async (name: string): Promise<unknown> => {
+  const resolveName = async (name: string): Promise<unknown> => {
     const definer = definers.get(name);
     if (definer === undefined) return globalThis[name as keyof typeof globalThis];
-    return (await ran(definer)).values[name];
+    return (await runOnce(definer)).values[name];
   };
-  const ran = (cell: Cell): Promise<Ran> => {
-    const before = done.get(cell);
+  const runOnce = (cell: Cell): Promise<CellResult> => {
+    const before = results.get(cell);
     if (before !== undefined) return before;
-    const run = runCell(compiled.get(cell) as Compiled, named).catch((error: unknown) => {
+    const run = runCell(compiled.get(cell) as CompiledCell, resolveName).catch((error: unknown) => {
       throw new Error(`the cell of line ${cell.line} fails`, { cause: error });
     });
-    done.set(cell, run);
+    results.set(cell, run);
     return run;
   };
 
@@ -56,14 +56,16 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
   for (const [index, { mode, value: prose, line }] of cells.entries()) {
     if (mode !== 'md') continue;
     for (const { text, expression } of valuesOf(prose)) {
-      const { value } = (await runCell(compile(`const value = (${expression});`), named)).values;
+      const { value } = (await runCell(compile(`const value = (${expression});`), resolveName))
+        .values;
       const source = `<!--\${${expression}}-->`;
       computed = computed.replace(`**${text}**${source}`, () => `**${value}**${source}`);
     }
     for (const file of figuresOf(prose)) {
-      const above = cells.slice(0, index).findLast((cell) => cell.mode === 'ts');
+      const cellAbove = cells.slice(0, index).findLast((cell) => cell.mode === 'ts');
       const picture =
-        above && (await ran(above)).shown.map(pictureIn).find((candidate) => candidate !== null);
+        cellAbove &&
+        (await runOnce(cellAbove)).shown.map(pictureIn).find((candidate) => candidate !== null);
       if (!picture) throw new Error(`line ${line}: the cell above ${file} shows no picture`);
       figures.set(file, `${new window.XMLSerializer().serializeToString(picture)}\n`);
     }
@@ -71,13 +73,13 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
   return { markdown: computed, figures };
 }
 
-interface Compiled {
+interface CompiledCell {
   readonly inputs: readonly string[];
   readonly outputs: readonly string[];
   readonly body: Body;
 }
 
-interface Ran {
+interface CellResult {
   readonly values: Readonly<Record<string, unknown>>;
   readonly shown: readonly unknown[];
 }
@@ -86,33 +88,34 @@ interface Ran {
 const load = (from: string): Promise<unknown> =>
   import(from.startsWith('./') ? new URL(`../${from}`, import.meta.url).href : from);
 
-function compile(value: string): Compiled {
+function compile(value: string): CompiledCell {
   const { body, inputs = [], outputs = [] } = transpile({ id: 0, mode: 'ts', value } as never);
-  const imported = body.replaceAll(/\bimport\("/g, 'load("');
-  return { inputs, outputs, body: new Function('load', `return (${imported});`)(load) as Body };
+  const rewritten = body.replaceAll(/\bimport\("/g, 'load("');
+  return { inputs, outputs, body: new Function('load', `return (${rewritten});`)(load) as Body };
 }
 
 async function runCell(
-  { inputs, body }: Compiled,
-  named: (name: string) => Promise<unknown>,
-): Promise<Ran> {
-  const shown: unknown[] = [];
-  const ofPage: Readonly<Record<string, unknown>> = {
-    display: (one: unknown) => shown.push(one),
+  { inputs, body }: CompiledCell,
+  resolveName: (name: string) => Promise<unknown>,
+): Promise<CellResult> {
+  const displayed: unknown[] = [];
+  const pageGlobals: Readonly<Record<string, unknown>> = {
+    display: (one: unknown) => displayed.push(one),
     view: ({ value }: { readonly value: unknown }) => value,
     Inputs: {
-      range: untouched,
-      toggle: (input: object) => untouched(0, { value: false, ...input }),
+      range: defaultControl,
+      toggle: (input: object) => defaultControl(0, { value: false, ...input }),
       select: firstChoice,
       radio: firstChoice,
     },
   };
-  const provided = await Promise.all(inputs.map((name) => ofPage[name] ?? named(name)));
-  const values = ((await body(...provided)) ?? {}) as Ran['values'];
-  return { values, shown };
+  const provided = await Promise.all(inputs.map((name) => pageGlobals[name] ?? resolveName(name)));
+  const values = ((await body(...provided)) ?? {}) as CellResult['values'];
+  return { values, shown: displayed };
 }
 
-function pictureIn(shown: unknown): Element | null {
-  const isElement = typeof shown === 'object' && shown !== null && 'querySelector' in shown;
-  return isElement ? (shown as Element).querySelector('svg') : null;
+function pictureIn(displayed: unknown): Element | null {
+  const isElement =
+    typeof displayed === 'object' && displayed !== null && 'querySelector' in displayed;
+  return isElement ? (displayed as Element).querySelector('svg') : null;
 }

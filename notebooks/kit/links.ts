@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { coursePages, root } from './course.ts';
 
 /** A link to a folder with a README goes to that file. */
-function canonical(path: string): string {
+function canonicalPath(path: string): string {
   const readme = posix.join(path, 'README.md');
   return existsSync(join(root, readme)) ? readme : path.replace(/\/$/, '');
 }
@@ -33,11 +33,11 @@ export function withSiteLinks(
   targets: Set<string>,
 ): string {
   const codeOrLink = /^ *```[\s\S]*?^ *```|\]\((?![a-z]+:|#)([^)#\s]+)(#[^)\s]*)?\)/gm;
-  return markdown.replace(codeOrLink, (full, link: string | undefined, anchor = '') => {
-    if (link === undefined) return full;
+  return markdown.replace(codeOrLink, (fullMatch, link: string | undefined, anchor = '') => {
+    if (link === undefined) return fullMatch;
     const path = posix.join(posix.dirname(file), link);
-    if (!existsSync(join(root, path))) return full;
-    const target = canonical(path);
+    if (!existsSync(join(root, path))) return fullMatch;
+    const target = canonicalPath(path);
     targets.add(target);
     return `](${prefix}${siteUrl(target)}${anchor})`;
   });

@@ -37,13 +37,13 @@ const script = `addEventListener('load', () => {
 
 /**
  * Builds the files of the `manual` folder, keyed by their path in the site. It includes every Markdown file that is
- * reachable from the README or from `linked`, and adds all their link targets to `linked`.
+ * reachable from the README or from `linkedFiles`, and adds all their link targets to `linkedFiles`.
  */
-export async function buildManual(linked: Set<string>): Promise<ReadonlyMap<string, string>> {
-  const work = mkdtempSync(join(tmpdir(), 'counterpoint-manual-'));
+export async function buildManual(linkedFiles: Set<string>): Promise<ReadonlyMap<string, string>> {
+  const workDir = mkdtempSync(join(tmpdir(), 'counterpoint-manual-'));
   let count = 0;
   const write = (text: string, extension = 'md'): string => {
-    const path = join(work, `${count++}.${extension}`).replaceAll('\\', '/');
+    const path = join(workDir, `${count++}.${extension}`).replaceAll('\\', '/');
     writeFileSync(path, text);
     return path;
   };
@@ -52,8 +52,8 @@ export async function buildManual(linked: Set<string>): Promise<ReadonlyMap<stri
       name: 'Counterpoint',
       entryPoints: [...entryPoints().keys()].map((file) => file.replaceAll('\\', '/')),
       tsconfig: join(root, 'tsconfig.build.json'),
-      readme: write(withSiteLinks(textOf('README.md'), 'README.md', scheme, linked)),
-      projectDocuments: writeChapters(linked, write),
+      readme: write(withSiteLinks(textOf('README.md'), 'README.md', scheme, linkedFiles)),
+      projectDocuments: writeChapters(linkedFiles, write),
       router: 'site',
       titleLink: `${scheme}index.html`,
       navigationLinks: Object.fromEntries(
@@ -81,12 +81,12 @@ export async function buildManual(linked: Set<string>): Promise<ReadonlyMap<stri
     nameModules(app);
     app.converter.on(Converter.EVENT_RESOLVE, (_, reflection) => shortenType(reflection));
     const project = await app.convert();
-    if (project !== undefined) await app.generateDocs(project, join(work, 'manual'));
+    if (project !== undefined) await app.generateDocs(project, join(workDir, 'manual'));
     if (project === undefined || app.logger.hasErrors())
       throw new Error('TypeDoc failed; see above');
-    return readOutput(work);
+    return readOutput(workDir);
   } finally {
-    rmSync(work, { recursive: true, force: true });
+    rmSync(workDir, { recursive: true, force: true });
   }
 }
 
@@ -137,19 +137,20 @@ class SiteRouter extends KindRouter {
 const withoutExtension = (file: string): string => file.slice(0, -'.md'.length);
 
 /** Writes each page and each chapter as a TypeDoc document, and returns the paths of the chapters. */
-function writeChapters(linked: Set<string>, write: (text: string) => string): string[] {
+function writeChapters(linkedFiles: Set<string>, write: (text: string) => string): string[] {
   const course = [...coursePages().values()];
-  const texts = new Map(course.map((file) => [file, searchableText(textOf(file))]));
+  const textByFile = new Map(course.map((file) => [file, searchableText(textOf(file))]));
   // The loop also visits the files that it adds.
-  for (const file of linked)
-    if (file.endsWith('.md') && file !== 'README.md' && !texts.has(file))
-      texts.set(file, withSiteLinks(textOf(file), file, scheme, linked));
+  for (const file of linkedFiles)
+    if (file.endsWith('.md') && file !== 'README.md' && !textByFile.has(file))
+      textByFile.set(file, withSiteLinks(textOf(file), file, scheme, linkedFiles));
   const document = (frontmatter: object, text: string): string =>
     write(`---\n${stringify(frontmatter)}---\n${text}`);
-  const titleFor = (file: string): string => titleOf(texts.get(file) ?? '').replaceAll('`', '');
-  return [...chaptersOf([...texts.keys()], course)].map(([title, files]) => {
+  const titleFor = (file: string): string =>
+    titleOf(textByFile.get(file) ?? '').replaceAll('`', '');
+  return [...chaptersOf([...textByFile.keys()], course)].map(([title, files]) => {
     const children = files.map((file) =>
-      document({ title: titleFor(file), path: withoutExtension(file) }, texts.get(file) ?? ''),
+      document({ title: titleFor(file), path: withoutExtension(file) }, textByFile.get(file) ?? ''),
     );
     const list = files.map((file) => `- [${titleFor(file)}](${scheme}${siteUrl(file)})`);
     const frontmatter = { title, children: children.map((path) => path.split('/').at(-1)) };
@@ -171,8 +172,8 @@ function chaptersOf(
   const chapters = new Map<string, readonly string[]>();
   const remaining = new Set(files);
   const add = (title: string, candidates: readonly string[]): void => {
-    const own = candidates.filter((file) => remaining.delete(file));
-    if (own.length > 0) chapters.set(title, own);
+    const chapterFiles = candidates.filter((file) => remaining.delete(file));
+    if (chapterFiles.length > 0) chapters.set(title, chapterFiles);
   };
   add('Course', course);
   const table = textOf('README.md').split(/^## Documentation$/m)[1] ?? '';
@@ -180,19 +181,22 @@ function chaptersOf(
     const links = [...part.matchAll(/\]\(([^)#]+)/g)].map(([, file = '']) => file);
     add(part.slice(0, part.indexOf('**')), links);
   }
-  const below = (folder: RegExp) => [...remaining].filter((file) => folder.test(file)).sort();
-  add('Protocols and patterns', below(/^src\/(protocols|patterns)\//));
-  add('Internals', below(/^(src|test|docs\/decisions)\//));
-  add('Other pages', below(/./));
+  const filesUnder = (folder: RegExp) => [...remaining].filter((file) => folder.test(file)).sort();
+  add('Protocols and patterns', filesUnder(/^src\/(protocols|patterns)\//));
+  add('Internals', filesUnder(/^(src|test|docs\/decisions)\//));
+  add('Other pages', filesUnder(/./));
   return chapters;
 }
 
-function readOutput(work: string): ReadonlyMap<string, string> {
+function readOutput(workDir: string): ReadonlyMap<string, string> {
   const files = new Map<string, string>();
-  for (const entry of readdirSync(join(work, 'manual'), { recursive: true, withFileTypes: true })) {
+  for (const entry of readdirSync(join(workDir, 'manual'), {
+    recursive: true,
+    withFileTypes: true,
+  })) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);
-    const url = relative(work, path).replaceAll('\\', '/');
+    const url = relative(workDir, path).replaceAll('\\', '/');
     const text = readFileSync(path, 'utf8');
     files.set(url, url.endsWith('.html') ? finishPage(text, url) : text);
   }

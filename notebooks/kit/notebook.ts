@@ -28,15 +28,15 @@ type Content = Pick<Cell, 'mode' | 'value' | 'pinned'>;
 const prose = (value: string): Content => ({ mode: 'md', value, pinned: false });
 const code = (value: string): Content => ({ mode: 'ts', value, pinned: false });
 
-/** `linked` collects the files of the repository that the page links to. */
+/** `linkedFiles` collects the files of the repository that the page links to. */
 export async function compilePage(
   name: string,
   file: string,
-  linked: Set<string>,
+  linkedFiles: Set<string>,
 ): Promise<CompiledPage> {
   const markdown = textOf(file);
   const cells = cellsOf(markdown);
-  const contents = [...contentsOf(cells, name, file, linked), ...pagination(name)];
+  const contents = [...contentsOf(cells, name, file, linkedFiles), ...pagination(name)];
   const notebook = toNotebook({
     title: titleOf(markdown),
     cells: contents.map((cell, index) => ({ ...cell, id: index + 1 })),
@@ -52,12 +52,12 @@ export async function compilePage(
   ).transformIndexHtml;
   const compiled = await handler('', { path: `/${name}.html`, filename: join(root, file) });
   // Notebook Kit appends its theme's style sheet and an inline module. Remove them, since the bundle has both.
-  const appended =
+  const scriptPattern =
     /<style type="text\/css">[^<]*<\/style><script type="module">([\s\S]*)<\/script>/;
-  const script = appended.exec(compiled)?.[1];
+  const script = scriptPattern.exec(compiled)?.[1];
   if (script === undefined) throw new Error(`Notebook Kit wrote no script for ${file}`);
   const html = compiled.replace(
-    appended,
+    scriptPattern,
     `<script src="assets/course.js" data-page="${name}"></script>`,
   );
   return { name, html, script, workerScript: workerModule(cells) };
@@ -67,7 +67,7 @@ function contentsOf(
   cells: readonly Cell[],
   name: string,
   file: string,
-  linked: Set<string>,
+  linkedFiles: Set<string>,
 ): readonly Content[] {
   const contents: Content[] = [];
   let folded: Cell[] = [];
@@ -83,7 +83,7 @@ function contentsOf(
       // One cell per section, so that a prediction can cover its own section only.
       for (const part of text.split(/^(?=## )|^(Edit: \[.*\))$/m))
         if (part?.trim())
-          contents.push(editorIn(part, file) ?? prose(withSiteLinks(part, file, '', linked)));
+          contents.push(editorIn(part, file) ?? prose(withSiteLinks(part, file, '', linkedFiles)));
       continue;
     }
     if (cell.pinned) flushFolded();

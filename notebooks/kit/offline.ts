@@ -19,7 +19,7 @@ export const md = () => import('./md.js').then(({ md }) => md);
 `;
 
 /** Matches the runtime's modules that do nothing but load a library from the network. */
-const forwarding = /stdlib\/(zip|xlsx|tex|dot|duckdb|mermaid|leaflet|mapboxgl|vega-lite)\.js/;
+const loaderPattern = /stdlib\/(zip|xlsx|tex|dot|duckdb|mermaid|leaflet|mapboxgl|vega-lite)\.js/;
 
 /** The esbuild plugin that keeps every network address out of the runtime. */
 export const offline: Plugin = {
@@ -36,7 +36,7 @@ function withoutNetwork(code: string, path: string): string {
   if (path.endsWith('stdlib/recommendedLibraries.js')) return libraries;
   if (path.endsWith('stdlib/inputs.css'))
     return code.replace(/@import url\("https:[^)]*\);/, readFileSync(inputsStyle, 'utf8'));
-  if (forwarding.test(path)) return 'export {};';
+  if (loaderPattern.test(path)) return 'export {};';
   return code
     .replace(/"https:\/\/[^"]*\/(@observablehq\/inputs|htl)\/\+esm"/g, '"$1"')
     .replace(

@@ -14,7 +14,7 @@ import { type CompiledPage, compilePage } from './notebook.ts';
 import { sourcePages } from './source-pages.ts';
 
 /** Redirects for the page URLs of earlier releases. */
-const moved = {
+const redirects = {
   'two-phase-commit.html': '02-two-phase-commit.html',
   'three-phase-commit.html': '03-three-phase-commit.html',
   'api.html': 'manual/modules.html',
@@ -22,9 +22,9 @@ const moved = {
 
 export async function buildSite(): Promise<SiteFiles> {
   const { buildManual } = await import('./manual.ts');
-  const linked = new Set(['docs/report.md']);
-  const course = await buildCourse([...coursePages().keys()], linked);
-  const manual = await buildManual(linked);
+  const linkedFiles = new Set(['docs/report.md']);
+  const course = await buildCourse([...coursePages().keys()], linkedFiles);
+  const manual = await buildManual(linkedFiles);
   return new Map([
     ['index.html', landingPage()],
     ['report.html', missingReportPage()],
@@ -33,14 +33,14 @@ export async function buildSite(): Promise<SiteFiles> {
     ...course,
     ...(await buildExplorers(explored)),
     ...manual,
-    ...sourcePages(linked),
+    ...sourcePages(linkedFiles),
   ]);
 }
 
 /** The named lessons, labs or playground, with their script. */
 export async function buildCourse(
   names: readonly string[],
-  linked = new Set<string>(),
+  linkedFiles = new Set<string>(),
 ): Promise<SiteFiles> {
   const pages: CompiledPage[] = [];
   for (const name of names) {
@@ -49,11 +49,11 @@ export async function buildCourse(
       throw new Error(
         `there is no page "${name}"; the pages are ${[...coursePages().keys()].join(', ')}`,
       );
-    pages.push(await compilePage(name, file, linked));
+    pages.push(await compilePage(name, file, linkedFiles));
   }
   return new Map([
     ...pages.map(({ name, html }) => [`${name}.html`, html] as const),
-    ...Object.entries(moved).map(([from, to]) => [from, redirectTo(to)] as const),
+    ...Object.entries(redirects).map(([from, to]) => [from, redirectTo(to)] as const),
     ...(await bundle(pages)),
   ]);
 }

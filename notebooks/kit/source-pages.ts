@@ -6,9 +6,11 @@ import { root, textOf } from './course.ts';
 import { plainPage } from './landing.ts';
 import { isFolder, isImage, rootFrom, siteUrl } from './links.ts';
 
-export function sourcePages(linked: ReadonlySet<string>): ReadonlyMap<string, string | Uint8Array> {
+export function sourcePages(
+  linkedFiles: ReadonlySet<string>,
+): ReadonlyMap<string, string | Uint8Array> {
   const pages = new Map<string, string | Uint8Array>();
-  const paths = new Set([...linked].filter((path) => !path.endsWith('.md')));
+  const paths = new Set([...linkedFiles].filter((path) => !path.endsWith('.md')));
   // The loop adds the files of each folder to the set, and so visits them too.
   for (const path of paths) {
     const url = siteUrl(path);

@@ -6,7 +6,7 @@ interface Evaluation {
   readonly id: number;
   /** The values from the page that the cell needs. */
   readonly given: Readonly<Record<string, unknown>>;
-  readonly display: (shown: HTMLElement) => void;
+  readonly display: (element: HTMLElement) => void;
   /** Settles when a value that the cell uses has changed. */
   readonly invalidation: Promise<void>;
 }

@@ -28,17 +28,18 @@ function codeOf(cell: Cell): Code {
 }
 
 /** Whether the cell displays something or has a control, and so cannot run in a worker. */
-const isOfPage = (cell: Cell): boolean => codeOf(cell).inputs.some(ofPage);
-const ofPage = (name: string): boolean => ['view', 'display', 'Inputs', 'document'].includes(name);
+const needsPage = (cell: Cell): boolean => codeOf(cell).inputs.some(isPageGlobal);
+const isPageGlobal = (name: string): boolean =>
+  ['view', 'display', 'Inputs', 'document'].includes(name);
 
-interface Needs {
+interface Dependencies {
   /** The cells that the worker runs, in this order; the requested one is the last. */
   readonly cells: readonly Cell[];
   /** The names of the values that the page sends. */
   readonly sent: readonly string[];
 }
 
-function needsOf(target: Cell, all: readonly Cell[]): Needs {
+function dependenciesOf(target: Cell, all: readonly Cell[]): Dependencies {
   const definers = new Map(
     all
       .filter(({ mode }) => mode === 'ts')
@@ -50,7 +51,7 @@ function needsOf(target: Cell, all: readonly Cell[]): Needs {
     for (const name of codeOf(cell).inputs) {
       const definer = definers.get(name);
       if (definer === undefined || definer.value.match(importStatement) !== null) continue;
-      if (isOfPage(definer) || definer.isInWorker === true) sent.add(name);
+      if (needsPage(definer) || definer.isInWorker === true) sent.add(name);
       else if (!cells.has(definer)) visit(definer);
     }
     cells.add(cell);
@@ -69,7 +70,7 @@ export function workerModule(all: readonly Cell[]): string {
     .filter(([, from = '']) => !from.startsWith('./page/'))
     .map(([text]) => text.replace(/'counterpoint';$/, "'./kit/in-worker.ts';"));
   const bodies = target.map((cell) => {
-    const { cells, sent } = needsOf(cell, all);
+    const { cells, sent } = dependenciesOf(cell, all);
     const steps = cells.map((cell) => {
       const { body, inputs, outputs } = codeOf(cell);
       return `const {${outputs}} = await (${body})(${inputs});`;
@@ -83,11 +84,11 @@ export function workerModule(all: readonly Cell[]): string {
 /** The code that the page runs instead of such a cell: it evaluates the cell in a worker and shows the progress. */
 export function clientCode(target: Cell, all: readonly Cell[], lesson: string): string {
   const { outputs, inputs } = codeOf(target);
-  if (isOfPage(target))
+  if (needsPage(target))
     throw new Error(
-      `line ${target.line}: a worker cell has no page, so it may not use ${inputs.filter(ofPage).join(', ')}; show its values in another cell`,
+      `line ${target.line}: a worker cell has no page, so it may not use ${inputs.filter(isPageGlobal).join(', ')}; show its values in another cell`,
     );
-  const { sent } = needsOf(target, all);
+  const { sent } = dependenciesOf(target, all);
   return [
     `const { ${outputs.join(', ')} } = await import('./kit/worker-cell-client.ts').then((client) =>`,
     `  client.evaluateInWorker('${lesson}', { id: ${target.id}, given: { ${sent.join(', ')} }, display, invalidation }),`,

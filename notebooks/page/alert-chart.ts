@@ -22,18 +22,18 @@ export function detectionOf(alerts: readonly AlertPeriod[], { from }: Span): Det
   const fired = alerts.flatMap(({ firingMs }) =>
     firingMs === undefined ? [] : [firingMs / minute],
   );
-  const inTime = fired.filter((at) => at >= from);
+  const afterStart = fired.filter((at) => at >= from);
   return {
-    after: inTime.length === 0 ? undefined : Math.min(...inTime) - from,
-    falseAlarms: fired.length - inTime.length,
+    after: afterStart.length === 0 ? undefined : Math.min(...afterStart) - from,
+    falseAlarms: fired.length - afterStart.length,
   };
 }
 
 /** Formats a duration, such as `3 min 15 s`. */
 export function minutes(count: number | undefined): string {
   if (count === undefined) return 'never';
-  const [full, seconds] = [Math.floor(count), Math.round(60 * (count % 1))];
-  const parts = [full > 0 ? `${full} min` : '', seconds > 0 ? `${seconds} s` : ''];
+  const [wholeMinutes, seconds] = [Math.floor(count), Math.round(60 * (count % 1))];
+  const parts = [wholeMinutes > 0 ? `${wholeMinutes} min` : '', seconds > 0 ? `${seconds} s` : ''];
   return parts.filter((part) => part !== '').join(' ') || 'at once';
 }
 

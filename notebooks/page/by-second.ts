@@ -21,27 +21,27 @@ export interface BySecond {
  * counted.
  */
 export function bySecond(seconds: number, to: string): BySecond {
-  const none = (): number[] => Array.from({ length: seconds }, () => 0);
-  const counts = { requests: none(), served: none(), responses: none(), calls: none() };
-  const madeIn = new Map<string, number>();
-  const count = (counted: number[], second: number | undefined): void => {
-    if (second !== undefined && second < seconds) counted[second] = (counted[second] ?? 0) + 1;
+  const zeros = (): number[] => Array.from({ length: seconds }, () => 0);
+  const counts = { requests: zeros(), served: zeros(), responses: zeros(), calls: zeros() };
+  const secondByCall = new Map<string, number>();
+  const count = (series: number[], second: number | undefined): void => {
+    if (second !== undefined && second < seconds) series[second] = (series[second] ?? 0) + 1;
   };
-  const effect: Listener['effect'] = (happened, _, atUs) => {
+  const effect: Listener['effect'] = (event, _, atUs) => {
     const second = Math.floor(atUs / 1_000_000);
-    if (happened.type === 'mark') {
-      const { call = '' } = (happened.data ?? {}) as { readonly call?: string };
-      if (happened.name === 'invoked') {
-        madeIn.set(call, second);
+    if (event.type === 'mark') {
+      const { call = '' } = (event.data ?? {}) as { readonly call?: string };
+      if (event.name === 'invoked') {
+        secondByCall.set(call, second);
         count(counts.requests, second);
-      } else if (happened.name === 'returned') {
-        count(counts.served, madeIn.get(call));
+      } else if (event.name === 'returned') {
+        count(counts.served, secondByCall.get(call));
         count(counts.responses, second);
       }
     } else if (
-      happened.type === 'send' &&
-      happened.envelope.message.type === 'call' &&
-      happened.envelope.to.startsWith(`${to}/`)
+      event.type === 'send' &&
+      event.envelope.message.type === 'call' &&
+      event.envelope.to.startsWith(`${to}/`)
     )
       count(counts.calls, second);
   };

@@ -81,21 +81,25 @@ interface Bar {
 /** Wide enough that no label overlaps that of the client's next operation. */
 function widthFor(bars: readonly Bar[]): number {
   const length = Math.max(...bars.map(({ to }) => to)) - Math.min(...bars.map(({ from }) => from));
-  const needed = bars.map(({ client, from, what }) => {
+  const minWidths = bars.map(({ client, from, what }) => {
     const next = bars.filter((bar) => bar.client === client && bar.from > from);
-    const room = Math.min(...next.map((item) => item.from - from));
-    return (length * 7 * (what.length + 2)) / room;
+    const gap = Math.min(...next.map((item) => item.from - from));
+    return (length * 7 * (what.length + 2)) / gap;
   });
-  return Math.min(4000, Math.max(560, ...needed));
+  return Math.min(4000, Math.max(560, ...minWidths));
 }
 
-/** The checker's verdict on a history, with the reason. `fine` is the reason shown if it holds. */
+/** The checker's verdict on a history, with the reason. `successReason` is the reason shown if it holds. */
 export function judgement(
-  { verdict: word, explanation }: HistoryResult,
-  fine: string,
+  { verdict: verdictName, explanation }: HistoryResult,
+  successReason: string,
 ): HTMLElement {
   const visible = document.createElement('p');
-  visible.append('The checker says: ', verdict(word), `. ${explanation?.sentence ?? fine}`);
+  visible.append(
+    'The checker says: ',
+    verdict(verdictName),
+    `. ${explanation?.sentence ?? successReason}`,
+  );
   return visible;
 }
 

@@ -13,7 +13,7 @@ import { explored } from './explored.ts';
 const isRun = (source: TraceSource): source is Run =>
   'stateDigest' in source && source.trace.length > 0;
 
-const words = 'Step through this run';
+const linkText = 'Step through this run';
 
 /** A link or button that opens the run, or the replayed file, in the explorer at its last step. */
 export function explorerLink(
@@ -23,7 +23,9 @@ export function explorerLink(
 ): HTMLElement | undefined {
   const file = replayed ?? (isRun(source) ? runFileOf(source) : undefined);
   if (file === undefined) return undefined;
-  const control = explored.includes(source.system) ? linkTo(file) : system && opener(system, file);
+  const control = explored.includes(source.system)
+    ? linkTo(file)
+    : system && openButton(system, file);
   if (control === undefined) return undefined;
   const line = document.createElement('p');
   line.className = 'note';
@@ -34,7 +36,7 @@ export function explorerLink(
 function linkTo(file: RunFile): HTMLElement {
   const { system } = file.header;
   const link = document.createElement('a');
-  link.textContent = words;
+  link.textContent = linkText;
   link.href = `explorer/${system}.html`;
   void runLink(file).then((run) => {
     link.href += `#run=${run}`;
@@ -42,10 +44,10 @@ function linkTo(file: RunFile): HTMLElement {
   return link;
 }
 
-function opener(system: AnySystem, file: RunFile): HTMLElement {
+function openButton(system: AnySystem, file: RunFile): HTMLElement {
   const button = document.createElement('button');
   button.type = 'button';
-  button.textContent = words;
+  button.textContent = linkText;
   button.addEventListener('click', () => openExplorer(system, file));
   return button;
 }
@@ -63,7 +65,7 @@ async function openExplorer(system: AnySystem, file: RunFile): Promise<void> {
   const api = inPage(system, { file, canSearch: false });
   if (api === undefined) return;
   const { version, last } = await api.state();
-  await api.act('jump', { version, step: last });
+  await api.dispatch('jump', { version, step: last });
   frame.addEventListener('load', () => {
     if (frame.contentWindow !== null) mountExplorer(frame.contentWindow, api);
   });

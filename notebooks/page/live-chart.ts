@@ -31,7 +31,7 @@ function pathsOf(value: StateValue | undefined, path: string): readonly string[]
  * The chart without the transitions that every workflow has: cancellation, and the check that a response matches the
  * pending call.
  */
-function simplified({ states, ways, ...chart }: Chart): Chart {
+function simplifyChart({ states, ways, ...chart }: Chart): Chart {
   const isCancelled = (id: string): boolean => id.endsWith('.cancelled');
   const root = ({ note: _, children = [], ...state }: ChartState): ChartState => ({
     ...state,
@@ -55,12 +55,12 @@ export async function liveChart(
   machine: AnyStateMachine,
   live: readonly string[] = [],
 ): Promise<HTMLElement> {
-  const shown = document.createElement('div');
-  shown.className = 'scroll';
-  shown.tabIndex = 0;
-  shown.setAttribute('role', 'region');
-  shown.setAttribute('aria-label', title);
+  const container = document.createElement('div');
+  container.className = 'scroll';
+  container.tabIndex = 0;
+  container.setAttribute('role', 'region');
+  container.setAttribute('aria-label', title);
   const leaves = live.filter((path) => !live.some((other) => other.startsWith(`${path}.`)));
-  shown.innerHTML = await statechart(simplified(machineChart(title, [machine], leaves)));
-  return shown;
+  container.innerHTML = await statechart(simplifyChart(machineChart(title, [machine], leaves)));
+  return container;
 }

@@ -9,22 +9,22 @@ export function rowByRow<T>(
   items: readonly T[],
   rowOf: (item: T) => Row,
 ): HTMLElement {
-  const shown = document.createElement('div');
+  const container = document.createElement('div');
   const rows: Row[] = [heading];
   const [first, ...others] = items;
   const add = (item: T): void => {
     rows.push(rowOf(item));
-    shown.replaceChildren(table(rows));
+    container.replaceChildren(table(rows));
   };
   if (first !== undefined) add(first);
-  shown.setAttribute('aria-busy', String(others.length > 0));
+  container.setAttribute('aria-busy', String(others.length > 0));
   const addNext = (): void => {
     const item = others.shift();
-    if (item !== undefined && shown.isConnected) {
+    if (item !== undefined && container.isConnected) {
       add(item);
       setTimeout(addNext);
-    } else shown.removeAttribute('aria-busy');
+    } else container.removeAttribute('aria-busy');
   };
   setTimeout(addNext);
-  return shown;
+  return container;
 }

@@ -25,24 +25,25 @@ export function lockTimes(coordination: string): {
   readonly listener: NonNullable<RunOptions['listener']>;
   readonly longestMs: (endMs: number) => number;
 } {
-  const since = new Map<string, number>();
+  const lockedAtMs = new Map<string, number>();
   let longest = 0;
-  const freeing = new Set(['taken', 'confirmed', 'undone', 'refused', 'sold-out']);
-  if (coordination !== '2pc') freeing.add('held');
+  const releaseMarks = new Set(['taken', 'confirmed', 'undone', 'refused', 'sold-out']);
+  if (coordination !== '2pc') releaseMarks.add('held');
   const listener: NonNullable<RunOptions['listener']> = {
-    effect: (happened, _, atUs) => {
-      if (happened.type !== 'mark') return;
-      const { order } = (happened.data ?? {}) as { readonly order?: string };
-      const row = `${happened.process} ${order}`;
-      if (happened.name === 'locked') since.set(row, since.get(row) ?? atUs / 1000);
-      const from = since.get(row);
-      if (from === undefined || !freeing.has(happened.name)) return;
+    effect: (event, _, atUs) => {
+      if (event.type !== 'mark') return;
+      const { order } = (event.data ?? {}) as { readonly order?: string };
+      const row = `${event.process} ${order}`;
+      if (event.name === 'locked') lockedAtMs.set(row, lockedAtMs.get(row) ?? atUs / 1000);
+      const from = lockedAtMs.get(row);
+      if (from === undefined || !releaseMarks.has(event.name)) return;
       longest = Math.max(longest, atUs / 1000 - from);
-      since.delete(row);
+      lockedAtMs.delete(row);
     },
   };
   return {
     listener,
-    longestMs: (endMs) => Math.max(longest, ...[...since.values()].map((from) => endMs - from)),
+    longestMs: (endMs) =>
+      Math.max(longest, ...[...lockedAtMs.values()].map((from) => endMs - from)),
   };
 }

@@ -16,7 +16,7 @@ function restAfter(form: Element): readonly Element[] {
   return rest;
 }
 
-function uncover(form: Element): void {
+function reveal(form: Element): void {
   cellOf(form)?.classList.add('answered');
   for (const covered of restAfter(form)) covered.classList.remove('covered');
 }
@@ -34,7 +34,7 @@ function chosen({ target }: Event): void {
   feedback.textContent = isRight ? 'Yes, the answer is:' : 'No, the answer is:';
   answer.before(feedback);
   answer.open = true;
-  uncover(form);
+  reveal(form);
 }
 
 /** Hides the results that the page's forms refer to, until the reader has chosen. */
@@ -42,7 +42,7 @@ export function coverAnswers(): void {
   document.addEventListener('change', chosen);
   document.addEventListener('click', ({ target }) => {
     const form = (target as Element).closest?.('.prediction');
-    if (form && (target as Element).matches('button')) uncover(form);
+    if (form && (target as Element).matches('button')) reveal(form);
   });
   document.addEventListener('submit', (event) => {
     if ((event.target as Element).matches('.prediction')) event.preventDefault();

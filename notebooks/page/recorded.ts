@@ -15,16 +15,16 @@ export function recorder(): {
 } {
   const operations: Operation[] = [];
   /** The index of each client's open operation. */
-  const open = new Map<string, number>();
+  const pendingByClient = new Map<string, number>();
   let now = 0;
-  const effect: NonNullable<RunOptions['listener']>['effect'] = (happened) => {
-    if (happened.type !== 'mark') return;
-    const { process, name } = happened;
-    const data = (happened.data ?? {}) as Data;
+  const effect: NonNullable<RunOptions['listener']>['effect'] = (event) => {
+    if (event.type !== 'mark') return;
+    const { process, name } = event;
+    const data = (event.data ?? {}) as Data;
     if (name === 'invoked') {
       const { f, type, key, input, value } = data;
       const provided = input ?? value;
-      open.set(process, operations.length);
+      pendingByClient.set(process, operations.length);
       operations.push({
         process,
         f: String(f ?? type).toLowerCase(),
@@ -33,16 +33,16 @@ export function recorder(): {
         invoked: ++now,
       });
     } else if (name === 'returned') {
-      const place = open.get(process);
-      const invocation = place === undefined ? undefined : operations[place];
-      if (place === undefined || invocation === undefined) return;
+      const index = pendingByClient.get(process);
+      const invocation = index === undefined ? undefined : operations[index];
+      if (index === undefined || invocation === undefined) return;
       const output = data.output ?? data.result ?? data.value;
-      operations[place] = {
+      operations[index] = {
         ...invocation,
         ...(output !== undefined && { output }),
         returned: ++now,
       };
-      open.delete(process);
+      pendingByClient.delete(process);
     }
   };
   return { operations, listener: { effect } };

@@ -55,9 +55,9 @@ export function diagram(
   file?: RunFile,
 ): HTMLElement {
   const drawing = scrolling(elementOf(spaceTimeSvg(source, options)), options.title);
-  const both = document.createElement('div');
-  both.append(drawing, explorerLink(source, system as AnySystem | undefined, file) ?? '');
-  return both;
+  const container = document.createElement('div');
+  container.append(drawing, explorerLink(source, system as AnySystem | undefined, file) ?? '');
+  return container;
 }
 
 /** A collapsed section. */
@@ -87,18 +87,20 @@ type ChartSpec = Parameters<typeof chartSvg>[0];
 
 /** A chart; `name` is its accessible name. */
 export async function chart(spec: ChartSpec, name: string): Promise<HTMLElement> {
-  return scrolling(elementOf(await chartSvg(fitted(spec), name)), name);
+  return scrolling(elementOf(await chartSvg(fitToScreen(spec), name)), name);
 }
 
 /** The space next to the plot for the page's margins and the labels of the y axis. */
 const chartMargin = 130;
 
 /** Narrows the plot on a phone, where scaling the whole chart would make its text unreadable. */
-function fitted<T extends object>(spec: T): T {
-  const room = (globalThis.innerWidth ?? Number.POSITIVE_INFINITY) - chartMargin;
+function fitToScreen<T extends object>(spec: T): T {
+  const availableWidth = (globalThis.innerWidth ?? Number.POSITIVE_INFINITY) - chartMargin;
   const { width, vconcat } = spec as { readonly width?: unknown; readonly vconcat?: object[] };
-  if (vconcat !== undefined) return { ...spec, vconcat: vconcat.map(fitted) };
-  return typeof width === 'number' && width > room ? { ...spec, width: room } : spec;
+  if (vconcat !== undefined) return { ...spec, vconcat: vconcat.map(fitToScreen) };
+  return typeof width === 'number' && width > availableWidth
+    ? { ...spec, width: availableWidth }
+    : spec;
 }
 
 type Content = string | number | Node;
@@ -106,20 +108,20 @@ type Content = string | number | Node;
 /** A table: the first row is its heading. */
 export function table(rows: readonly (readonly Content[])[]): HTMLTableElement {
   const [heading = [], ...body] = rows;
-  const shown = document.createElement('table');
-  const head = shown.createTHead().insertRow();
+  const element = document.createElement('table');
+  const head = element.createTHead().insertRow();
   for (const content of heading) {
     const cell = document.createElement('th');
     cell.scope = 'col';
     cell.append(contentOf(content));
     head.append(cell);
   }
-  const into = shown.createTBody();
+  const tableBody = element.createTBody();
   for (const row of body) {
-    const line = into.insertRow();
+    const line = tableBody.insertRow();
     for (const content of row) line.insertCell().append(contentOf(content));
   }
-  return shown;
+  return element;
 }
 
 function contentOf(content: Content): string | Node {
@@ -127,26 +129,26 @@ function contentOf(content: Content): string | Node {
 }
 
 /** A verdict in its colour. */
-export function verdict(word: string): HTMLElement {
-  const shown = document.createElement('span');
-  shown.className = word;
-  shown.textContent = word;
-  return shown;
+export function verdict(verdictName: string): HTMLElement {
+  const element = document.createElement('span');
+  element.className = verdictName;
+  element.textContent = verdictName;
+  return element;
 }
 
 /** The result of a check: each property with its verdict, and the number of states explored. */
 export function verdictTable(result: CheckResult): HTMLElement {
-  const shown = document.createElement('div');
+  const element = document.createElement('div');
   const isViolated = result.verdict === 'violated';
   // The search stops at a violation, so the other properties are undecided.
   const rows = result.properties
     .filter((property) => !isViolated || property.verdict === 'violated')
-    .map(({ name, verdict: word }): readonly Content[] => [name, verdict(word)]);
+    .map(({ name, verdict: verdictName }): readonly Content[] => [name, verdict(verdictName)]);
   const states = document.createElement('p');
   const scope = result.scope === undefined ? '' : ` with ${crashesOf(result.scope.crashes)}`;
   states.textContent = `${result.distinct.toLocaleString('en')} distinct states${scope}, under ${result.timing ?? 'no'} timing${endOf(result)}.`;
-  shown.append(table([['property', 'verdict'], ...rows]), states);
-  return shown;
+  element.append(table([['property', 'verdict'], ...rows]), states);
+  return element;
 }
 
 /** The result of a check and, if a property is violated, the shortest counterexample as a diagram and as text. */
@@ -155,13 +157,13 @@ export function findings(
   system: AnySystem,
   options: DiagramOptions,
 ): HTMLElement {
-  const shown = verdictTable(result);
+  const element = verdictTable(result);
   const witness = result.properties.find(({ counterexample }) => counterexample !== undefined);
   if (witness?.counterexample === undefined || !('decisions' in witness.counterexample))
-    return shown;
+    return element;
   const source = replay(system, witness.counterexample);
-  shown.append(diagram(source, { system, ...options }, witness.counterexample), storyOf(source));
-  return shown;
+  element.append(diagram(source, { system, ...options }, witness.counterexample), storyOf(source));
+  return element;
 }
 
 function crashesOf(count: number): string {

@@ -231,16 +231,16 @@ export function searchOptions<L>(
 export function withCounterexamples<L>(
   { witness, others = [], ...verdict }: SearchResult<L>['verdicts'][number],
   counterexamples: number,
-  shown: (witness: Witness<L>) => RunFile | StatePath,
+  toCounterexample: (witness: Witness<L>) => RunFile | StatePath,
 ): CheckedProperty {
   if (witness === undefined) return verdict;
-  const counterexample = shown(witness);
+  const counterexample = toCounterexample(witness);
   if (counterexamples === 1 || verdict.verdict !== 'violated')
     return { ...verdict, counterexample };
   return {
     ...verdict,
     counterexample,
-    counterexamples: [counterexample, ...others.map(shown)],
+    counterexamples: [counterexample, ...others.map(toCounterexample)],
   };
 }
 

@@ -38,13 +38,14 @@ import { unhandledMessages } from './unhandled-messages.ts';
  */
 export function checkSystem(system: AnySystem, options: ValidatedOptions): CheckResult {
   const saved = new SavedCheck(options.keeping);
-  const checkedWithin = (within: ValidatedOptions): CheckResult =>
+  const checkWith = (checkOptions: ValidatedOptions): CheckResult =>
     saved.next(() => {
-      const hasWholeBudget = within.maxStates === options.maxStates;
-      const search = (mode: SearchMode) => checkInMode(system, within, mode, saved, hasWholeBudget);
-      return withRestarts(system.name, within, search, saved.resumed?.mode);
+      const hasWholeBudget = checkOptions.maxStates === options.maxStates;
+      const search = (mode: SearchMode) =>
+        checkInMode(system, checkOptions, mode, saved, hasWholeBudget);
+      return withRestarts(system.name, checkOptions, search, saved.resumed?.mode);
     });
-  const first = checkedWithin(options);
+  const first = checkWith(options);
   const isBounded = (options.scope?.copies ?? system.scope?.copies) !== undefined;
   // On a reliable network, dropping a message because an equal one is in flight would amount to a loss.
   if (isBounded || !first.merged || first.scope?.loss === true) return first;
@@ -54,18 +55,18 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
   let budget = Math.min(options.maxStates, 4 * Math.max(first.distinct, smallCheckStates));
   for (const copies of isLarge ? [2, 64] : [2, 3, 4, 16, 64]) {
     const scope = { ...options.scope, copies };
-    const more = checkedWithin({ ...options, scope, maxStates: budget });
+    const widened = checkWith({ ...options, scope, maxStates: budget });
     // If the search continued after a violation, other properties are still undecided. An unfinished search may have
     // missed the shortest liveness counterexample, so it does not replace the first result.
-    const isUnsafe = more.properties.some(
+    const isUnsafe = widened.properties.some(
       ({ kind, verdict }) => verdict === 'violated' && isSafety(kind),
     );
-    const isDecided = more.complete || (stopAtViolation && isUnsafe);
-    if ((isDecided && !more.merged) || !haveSameVerdicts(first, more)) return more;
+    const isDecided = widened.complete || (stopAtViolation && isUnsafe);
+    if ((isDecided && !widened.merged) || !haveSameVerdicts(first, widened)) return widened;
     // In a large check, the searches for all copy limits share one state budget.
-    if (isLarge) budget -= more.distinct;
+    if (isLarge) budget -= widened.distinct;
     // A higher copy limit never gives fewer states.
-    if (more.distinct >= budget) return first;
+    if (widened.distinct >= budget) return first;
   }
   // Every copy limit was reached, as happens with a machine that retransmits forever.
   return first;
@@ -75,10 +76,10 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
 const smallCheckStates = 10_000;
 
 function haveSameVerdicts(one: CheckResult, other: CheckResult): boolean {
-  return one.properties.every(({ verdict }, place) => {
-    const more = other.properties[place]?.verdict;
+  return one.properties.every(({ verdict }, index) => {
+    const otherVerdict = other.properties[index]?.verdict;
     // An `unknown` verdict, from a search that ran out of budget, does not count as a difference.
-    return more === verdict || more === 'unknown';
+    return otherVerdict === verdict || otherVerdict === 'unknown';
   });
 }
 
@@ -93,9 +94,9 @@ function checkInMode(
   if (options.keeping !== undefined) validateSavable(options, config.timing);
   const { asked: properties, lost } = trackLostContexts(config, saved.resumed?.lost);
   const symmetry = options.symmetry === true ? symmetryOf(config, options) : undefined;
-  const opened: SystemSpace[] = [];
+  const openSpaces: SystemSpace[] = [];
   const checkpoint = () => saved.checkpoint({ mode, lost }, hasWholeBudget);
-  const request = { config, properties, options, mode, symmetry, checkpoint, opened };
+  const request = { config, properties, options, mode, symmetry, checkpoint, opened: openSpaces };
   try {
     return resultOf(request, searchSystem(request), lost);
   } catch (error) {
@@ -104,7 +105,7 @@ function checkInMode(
       `"${system.name}" behaves differently than when the check was saved, or its properties have changed; start the check again`,
     );
   } finally {
-    for (const space of opened) space.end();
+    for (const space of openSpaces) space.end();
   }
 }
 
@@ -131,7 +132,7 @@ function resultOf(
   const growth =
     (hasTrail ? growthOnPath(space, result.trail) : undefined) ??
     (isOpen ? growthInNodes(space) : undefined);
-  const unheard = unhandledMessages(instance, space.moves.envelopes);
+  const unhandled = unhandledMessages(instance, space.moves.envelopes);
   return {
     system: instance.system.name,
     parameters: instance.parameters,
@@ -154,7 +155,7 @@ function resultOf(
     ),
     notAsked: notAsked.map(({ name }) => name),
     ...(lost.length === 0 ? {} : { lostContexts: lost }),
-    ...(unheard.length === 0 ? {} : { unheard }),
+    ...(unhandled.length === 0 ? {} : { unheard: unhandled }),
     ...(growth === undefined ? {} : { growth }),
     ...(asked.some(isTemporal) ? { fairness: describeFairness(fairnessSettings(config)) } : {}),
   };

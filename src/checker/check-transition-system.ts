@@ -59,12 +59,12 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
   if (options.keeping !== undefined) throw unsavableError(`"${system.name}" is an abstract system`);
   const symmetry = options.symmetry === true ? symmetryOf(system, parameters, options) : undefined;
   const orbits = symmetry && new KeyedSymmetry(system, parameters, symmetry);
-  const named = selectProperties(
+  const requested = selectProperties(
     system.name,
     system.properties as readonly Property<unknown>[],
     options,
   );
-  const selected = named.filter(({ kind }) => options.safetyOnly !== true || isSafety(kind));
+  const selected = requested.filter(({ kind }) => options.safetyOnly !== true || isSafety(kind));
   const properties = selected.map((property) => orbits?.property(property) ?? property);
   const space = orbits?.space() ?? keyedSpace({ ...system, properties: selected }, parameters);
   const growthOf = (trail: readonly number[]) =>
@@ -95,7 +95,7 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
       ),
     ),
     ...(growth === undefined ? {} : { growth }),
-    notAsked: named.filter((one) => !selected.includes(one)).map(({ name }) => name),
+    notAsked: requested.filter((one) => !selected.includes(one)).map(({ name }) => name),
   };
 }
 

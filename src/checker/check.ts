@@ -53,11 +53,11 @@ export function check(
     throw new UserError(
       'several counterexamples need exact states and breadth-first order; leave out fingerprints and depth-first order',
     );
-  const legal = { ...options, maxStates, counterexamples, store, order };
+  const validated = { ...options, maxStates, counterexamples, store, order };
   let result =
     system.kind === 'transition-system'
-      ? checkTransitionSystem(system, legal)
-      : checkSystem(system, legal);
+      ? checkTransitionSystem(system, validated)
+      : checkSystem(system, validated);
   if (options.safetyOnly === true) result = { ...result, safetyOnly: true };
   // If every property was skipped, the search has shown nothing.
   if (

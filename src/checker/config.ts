@@ -39,24 +39,25 @@ export interface CheckConfig {
  * Fills in the defaults of a check. Throws a {@link UserError} for an invalid parameter, scope or timing, and for
  * machines that read a clock while time is not bounded.
  */
-export function resolveConfig(system: AnySystem, given: ConfigOptions): CheckConfig {
-  const instance = withWorkload(instantiate(system, given.parameters), given);
-  const timing = validateTiming(given.timing ?? instance.timing);
-  const { scope, bounds } = scopeUnder(timing, given.scope ?? {}, instance);
+export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckConfig {
+  const instance = withWorkload(instantiate(system, options.parameters), options);
+  const timing = validateTiming(options.timing ?? instance.timing);
+  const { scope, bounds } = scopeUnder(timing, options.scope ?? {}, instance);
   validateClocks(instance, timing, bounds);
-  if (given.after !== undefined && timing === 'timed')
+  if (options.after !== undefined && timing === 'timed')
     throw new UserError(
       'a timed check must start in the initial state, because decisions do not record the ages of messages and timers; use asynchronous or synchronous timing',
     );
   const { copies } = scope;
-  const beginning = given.after && replayToStartingPoint(instance, given.after, { copies, timing });
-  const faultless = scope.crashes === 0 && scope.partitions === 0 && !scope.loss;
-  const selected = selectProperties(system.name, instance.properties, given);
+  const beginning =
+    options.after && replayToStartingPoint(instance, options.after, { copies, timing });
+  const isFaultFree = scope.crashes === 0 && scope.partitions === 0 && !scope.loss;
+  const selected = selectProperties(system.name, instance.properties, options);
   const applicable = selected.filter(
     ({ kind, claimedUnder }) =>
-      (given.safetyOnly !== true || isSafety(kind)) &&
+      (options.safetyOnly !== true || isSafety(kind)) &&
       (claimedUnder?.timing ?? timing) === timing &&
-      (claimedUnder?.faults === undefined || faultless) &&
+      (claimedUnder?.faults === undefined || isFaultFree) &&
       (beginning?.isClaimed(claimedUnder) ?? true),
   );
   const notAsked = selected.filter((property) => !applicable.includes(property));
@@ -74,10 +75,10 @@ export function selectProperties<P extends { readonly name: string }>(
   properties: readonly P[],
   { properties: names }: Pick<ConfigOptions, 'properties'>,
 ): readonly P[] {
-  const known = properties.map(({ name }) => name);
+  const knownNames = properties.map(({ name }) => name);
   for (const name of names ?? [])
-    if (!known.includes(name))
-      throw new UserError(`"${system}" has no property "${name}"${suggestion(name, known)}`);
+    if (!knownNames.includes(name))
+      throw new UserError(`"${system}" has no property "${name}"${suggestion(name, knownNames)}`);
   return properties.filter(({ name }) => names?.includes(name) ?? true);
 }
 

@@ -132,6 +132,6 @@ export function toStatePath(
   initial: unknown,
   { path, loopsFrom }: Witness<Successor<unknown>>,
 ): StatePath {
-  const shown = { initial, steps: path };
-  return loopsFrom === undefined ? shown : { ...shown, loopsFrom };
+  const statePath = { initial, steps: path };
+  return loopsFrom === undefined ? statePath : { ...statePath, loopsFrom };
 }

@@ -20,20 +20,22 @@ const minDistinctValues = 8;
 export function growthAlong(states: readonly unknown[]): Growth | undefined {
   const measured = states.map((state) => new Map(collectNumbers(state, '')));
   let found: Growth | undefined;
-  let most = minDistinctValues - 1;
+  let maxDistinct = minDistinctValues - 1;
   for (const value of measured.at(-1)?.keys() ?? []) {
     const all = measured.flatMap((one) => one.get(value) ?? []);
     // Timers eventually fire, so examine the path only up to the point where the most timers are armed.
-    const taken = value.includes(timersPrefix)
+    const series = value.includes(timersPrefix)
       ? all.slice(0, all.indexOf(Math.max(...all)) + 1)
       : all;
-    const rises = taken.every((one, index) => index === 0 || one >= (taken[index - 1] as number));
-    const to = taken.at(-1) ?? 0;
-    const isRising = to > (taken[Math.floor(taken.length * 0.75)] ?? to);
-    const different = new Set(taken).size;
-    if (!rises || !isRising || different <= most) continue;
-    most = different;
-    found = { value, from: taken[0] ?? 0, to };
+    const isMonotonic = series.every(
+      (one, index) => index === 0 || one >= (series[index - 1] as number),
+    );
+    const to = series.at(-1) ?? 0;
+    const isRising = to > (series[Math.floor(series.length * 0.75)] ?? to);
+    const distinctCount = new Set(series).size;
+    if (!isMonotonic || !isRising || distinctCount <= maxDistinct) continue;
+    maxDistinct = distinctCount;
+    found = { value, from: series[0] ?? 0, to };
   }
   return found;
 }
@@ -90,7 +92,7 @@ export function growthInNodes(space: MachineSpace): Growth | undefined {
   const { columns } = space;
   const initial = space.row(0);
   for (const { index } of columns.instance.nodes) {
-    const count = columns.moves.statesOf(index);
+    const count = columns.moves.stateCountOf(index);
     const size = Math.min(count, sampleSize);
     const sample = Array.from({ length: size }, (_, at) =>
       growingParts(columns, initial.with(index, Math.floor((at * count) / size))),

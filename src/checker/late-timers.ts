@@ -61,10 +61,10 @@ function canStarve(
  */
 function mayCycle(moves: Moves): boolean {
   type LocalEdge = Edge & { readonly needs?: number; readonly sends: readonly number[] };
-  let ofNodes = moves.instance.nodes.map(({ index }) => {
+  let edgesByNode = moves.instance.nodes.map(({ index }) => {
     const edges: LocalEdge[] = [];
-    for (let source = 0; source < moves.statesOf(index); source++) {
-      const { local, deliveries } = moves.known(index, source);
+    for (let source = 0; source < moves.stateCountOf(index); source++) {
+      const { local, deliveries } = moves.cachedMoves(index, source);
       for (const { whole } of local?.steps ?? [])
         edges.push({ source, target: whole.next, sends: whole.sends });
       deliveries.forEach((all = [], needs) => {
@@ -74,15 +74,15 @@ function mayCycle(moves: Moves): boolean {
     }
     return edges;
   });
-  for (let count = -1; count !== ofNodes.flat().length; ) {
-    count = ofNodes.flat().length;
-    ofNodes = ofNodes.map(edgesOnCycles);
-    const sent = new Set(ofNodes.flat().flatMap(({ sends }) => sends));
-    ofNodes = ofNodes.map((edges) =>
+  for (let count = -1; count !== edgesByNode.flat().length; ) {
+    count = edgesByNode.flat().length;
+    edgesByNode = edgesByNode.map(edgesOnCycles);
+    const sent = new Set(edgesByNode.flat().flatMap(({ sends }) => sends));
+    edgesByNode = edgesByNode.map((edges) =>
       edges.filter(({ needs }) => needs === undefined || sent.has(needs)),
     );
   }
-  return ofNodes.some((edges) => edges.length > 0);
+  return edgesByNode.some((edges) => edges.length > 0);
 }
 
 /**
@@ -92,7 +92,7 @@ function mayCycle(moves: Moves): boolean {
 function starvesInGraph({ instance, scope }: StarvationContext, space: SystemSpace): boolean {
   const urgent: (Edge & { readonly label: Decisions })[] = [];
   const ended = new Set<string>();
-  const passed = new Set<string>();
+  const delayedTimers = new Set<string>();
   const nodesIn = (state: number): readonly NodeState[] =>
     instance.nodes.map(({ index }) => space.moves.node(index, space.value(state, index)));
   const waitingIn = (state: number): readonly string[] => {
@@ -108,17 +108,17 @@ function starvesInGraph({ instance, scope }: StarvationContext, space: SystemSpa
       if (!label.some(isFault)) for (const timer of timersEndedBy(label)) ended.add(timer);
       if (!isUrgent(label)) return;
       if (target >= 0) urgent.push({ source, target, label });
-      else for (const timer of dueTimers(space, source)) passed.add(timer);
+      else for (const timer of dueTimers(space, source)) delayedTimers.add(timer);
     });
-  if ([...passed].some((timer) => !ended.has(timer))) return true;
-  const byWaiting = new Map<string, Edge[]>();
+  if ([...delayedTimers].some((timer) => !ended.has(timer))) return true;
+  const edgesByWaiter = new Map<string, Edge[]>();
   for (const edge of edgesOnCycles(urgent))
     for (const waiting of waitingIn(edge.source)) {
       if (timersEndedBy(edge.label).includes(waiting)) continue;
-      if (!byWaiting.has(waiting)) byWaiting.set(waiting, []);
-      byWaiting.get(waiting)?.push(edge);
+      if (!edgesByWaiter.has(waiting)) edgesByWaiter.set(waiting, []);
+      edgesByWaiter.get(waiting)?.push(edge);
     }
-  return [...byWaiting.values()].some((edges) => edgesOnCycles(edges).length > 0);
+  return [...edgesByWaiter.values()].some((edges) => edgesOnCycles(edges).length > 0);
 }
 
 /**

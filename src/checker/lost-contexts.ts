@@ -17,29 +17,29 @@ export interface LostContext {
 const maxWatchedStates = 10_000;
 
 /**
- * Wraps the invariants so that they record in `lost` each read of a context that a crash erases. `known` holds the
+ * Wraps the invariants so that they record in `lost` each read of a context that a crash erases. `previous` holds the
  * reads that a resumed search has already recorded.
  */
 export function trackLostContexts(
   { instance, scope, asked }: CheckConfig,
-  known: readonly LostContext[] = [],
+  previous: readonly LostContext[] = [],
 ): {
   readonly asked: readonly Property[];
   readonly lost: readonly LostContext[];
 } {
-  const lost = [...known];
-  const forgetful = new Set<Address>();
+  const lost = [...previous];
+  const volatileProcesses = new Set<Address>();
   for (const { processes } of instance.nodes)
     for (const { address, process } of processes)
-      if (process.recover === undefined) forgetful.add(address);
+      if (process.recover === undefined) volatileProcesses.add(address);
   const isErased = scope.restarts > 0 && scope.crashes + scope.failedWrites > 0;
-  if (!isErased || forgetful.size === 0) return { asked, lost };
-  return { asked: asked.map((property) => trackProperty(property, forgetful, lost)), lost };
+  if (!isErased || volatileProcesses.size === 0) return { asked, lost };
+  return { asked: asked.map((property) => trackProperty(property, volatileProcesses, lost)), lost };
 }
 
 function trackProperty(
   property: Property,
-  forgetful: ReadonlySet<Address>,
+  volatileProcesses: ReadonlySet<Address>,
   lost: LostContext[],
 ): Property {
   if (property.kind !== 'invariant') return property;
@@ -50,7 +50,7 @@ function trackProperty(
     lost.filter(({ property: one }) => one === name).map(({ process }) => process),
   );
   const read = (process: Address, context: unknown): void => {
-    if (!forgetful.has(process) || found.has(process)) return;
+    if (!volatileProcesses.has(process) || found.has(process)) return;
     const text = JSON.stringify(context);
     if (text === (first.get(process) ?? text)) first.set(process, text);
     else {
@@ -60,15 +60,15 @@ function trackProperty(
   };
   const watched = new WeakMap<ProcessView, ProcessView>();
   const watch = (process: ProcessView): ProcessView => {
-    const known = watched.get(process) ?? watchedProcess(process, read);
-    watched.set(process, known);
-    return known;
+    const wrapped = watched.get(process) ?? watchedProcess(process, read);
+    watched.set(process, wrapped);
+    return wrapped;
   };
-  let looks = 0;
+  let stateCount = 0;
   return {
     ...property,
     holds: (view) =>
-      holds(found.size > 0 || ++looks > maxWatchedStates ? view : watchedView(view, watch)),
+      holds(found.size > 0 || ++stateCount > maxWatchedStates ? view : watchedView(view, watch)),
   };
 }
 
@@ -107,8 +107,8 @@ function watchedProcess(
     has: (_, key) => Reflect.has(process, key),
     ownKeys: () => Reflect.ownKeys(process),
     getOwnPropertyDescriptor(_, key) {
-      const own = Reflect.getOwnPropertyDescriptor(process, key);
-      return own && { ...own, configurable: true };
+      const descriptor = Reflect.getOwnPropertyDescriptor(process, key);
+      return descriptor && { ...descriptor, configurable: true };
     },
     set: (_, key, value) => Reflect.set(process, key, value),
     deleteProperty: (_, key) => Reflect.deleteProperty(process, key),

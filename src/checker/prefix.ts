@@ -38,39 +38,39 @@ export function replayToStartingPoint(
   { copies, timing }: { readonly copies: number; readonly timing: Timing },
 ): StartingPoint {
   const first = initialState(instance, { copies, start });
-  const walked: PathStep[] = [{ entry: undefined, state: first.state }];
+  const steps: PathStep[] = [{ entry: undefined, state: first.state }];
   let merged = countSends(first.effects) > countInFlight(first.state);
   let { state } = first;
   for (const [index, decision] of decisions.entries())
     try {
       const next = apply(instance, state, decision, { copies });
-      const taken = consumesMessage(instance, decision) ? 1 : 0;
+      const consumedCount = consumesMessage(instance, decision) ? 1 : 0;
       merged ||=
-        countInFlight(next.state) < countInFlight(state) - taken + countSends(next.effects);
+        countInFlight(next.state) < countInFlight(state) - consumedCount + countSends(next.effects);
       ({ state } = next);
-      walked.push({ entry: { decision }, state });
+      steps.push({ entry: { decision }, state });
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new UserError(
         `decision ${index + 1} of the ${decisions.length} before the check is not possible: ${reason}`,
       );
     }
-  const [open] = openImmediateChoices(instance, state);
-  if (open !== undefined)
+  const [openChoice] = openImmediateChoices(instance, state);
+  if (openChoice !== undefined)
     throw new UserError(
-      `a check cannot start while ${open.process} has an immediate choice pending (${open.event.type}); take the choice first`,
+      `a check cannot start while ${openChoice.process} has an immediate choice pending (${openChoice.event.type}); take the choice first`,
     );
   if (outOfBoundsTarget(instance.system, viewOf(instance, state)) !== undefined)
     throw new UserError(
       `a check cannot start here: the state is outside the constraint or the boundary of "${instance.system.name}", beyond which nothing is checked`,
     );
-  const settled = walked.filter((one) => openImmediateChoices(instance, one.state).length === 0);
+  const settled = steps.filter((one) => openImmediateChoices(instance, one.state).length === 0);
   const views = settled.map((one) => viewOf(instance, one.state));
   return {
     past: { decisions, start },
     state,
     merged,
-    isClaimed: applicableClaims(instance, walked, timing),
+    isClaimed: applicableClaims(instance, steps, timing),
     hasOpenGoal: (name) =>
       isGoalPending(
         instance.properties.find((one) => one.name === name),

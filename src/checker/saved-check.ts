@@ -25,47 +25,47 @@ interface Header {
 
 /** Saves and restores the searches of one check. A check runs one search for each limit on message copies. */
 export class SavedCheck {
-  readonly #keeping: CheckpointStore | undefined;
+  readonly #store: CheckpointStore | undefined;
   readonly #saved: Header | undefined;
-  readonly #done: CheckResult[] = [];
+  readonly #results: CheckResult[] = [];
   #isWritten = false;
 
-  constructor(keeping: CheckpointStore | undefined) {
-    this.#keeping = keeping;
-    this.#saved = keeping?.from && (readData(keeping.from()) as Header);
+  constructor(store: CheckpointStore | undefined) {
+    this.#store = store;
+    this.#saved = store?.from && (readData(store.from()) as Header);
   }
 
   /** Returns the saved result of the next search, or runs `search` if there is none. */
   next(search: () => CheckResult): CheckResult {
-    const result = this.#saved?.done[this.#done.length] ?? search();
-    this.#done.push(result);
+    const result = this.#saved?.done[this.#results.length] ?? search();
+    this.#results.push(result);
     return result;
   }
 
   /** The settings of the saved search, if it is the next one. */
   get resumed(): SavedSettings | undefined {
-    return this.#saved?.done.length === this.#done.length ? this.#saved.settings : undefined;
+    return this.#saved?.done.length === this.#results.length ? this.#saved.settings : undefined;
   }
 
   /**
    * The checkpoint storage for the next search. `hasWholeBudget`: whether its state limit is that of the whole check.
    */
   checkpoint(settings: SavedSettings, hasWholeBudget: boolean): SearchCheckpoint | undefined {
-    const keeping = this.#keeping;
-    if (keeping === undefined) return undefined;
+    const store = this.#store;
+    if (store === undefined) return undefined;
     const { hasExactKeys, mayReduce } = settings.mode;
     const saved = this.resumed?.mode;
     const isSameMode = saved?.hasExactKeys === hasExactKeys && saved.mayReduce === mayReduce;
-    const from = isSameMode ? keeping.from?.() : undefined;
+    const from = isSameMode ? store.from?.() : undefined;
     if (from !== undefined) readData(from);
     return {
       from,
-      to: (spent) => {
-        if (this.#isWritten || (spent === 'states' && !hasWholeBudget)) return undefined;
+      to: (stopReason) => {
+        if (this.#isWritten || (stopReason === 'states' && !hasWholeBudget)) return undefined;
         this.#isWritten = true;
-        const to = keeping.to();
+        const to = store.to();
         const mode = { hasExactKeys, mayReduce };
-        writeData(to, { done: this.#done, settings: { ...settings, mode } } satisfies Header);
+        writeData(to, { done: this.#results, settings: { ...settings, mode } } satisfies Header);
         return to;
       },
     };

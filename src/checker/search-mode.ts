@@ -65,8 +65,8 @@ function modeAfter(error: unknown, mode: SearchMode): SearchMode {
   if (error instanceof ReductionIsVisible && mode.mayReduce) return { ...mode, mayReduce: false };
   if (error instanceof CoreOutOfMemory && mode.mayUseCore) return { ...mode, mayUseCore: false };
   if (error instanceof NeedsStates && mode.mayDropStates) return { ...mode, mayDropStates: false };
-  if (error instanceof SequenceDetected && !mode.sequences.includes(error.place))
-    return { ...mode, sequences: [...mode.sequences, error.place] };
+  if (error instanceof SequenceDetected && !mode.sequences.includes(error.location))
+    return { ...mode, sequences: [...mode.sequences, error.location] };
   throw error;
 }
 

@@ -51,8 +51,8 @@ export function searchSystem(request: SystemSearch): SearchedSystem {
   if (maySaturate(request)) return searchSaturated(request);
   return symmetry === undefined
     ? searchOnce(request, 'taken')
-    : withInterruptionsCompared(config.instance.system.name, properties, (cuts) =>
-        searchOnce(request, cuts),
+    : withInterruptionsCompared(config.instance.system.name, properties, (interruptions) =>
+        searchOnce(request, interruptions),
       );
 }
 
@@ -88,7 +88,7 @@ function searchSaturated({ config, properties, options }: SystemSearch): Searche
   throw new ReductionIsVisible();
 }
 
-function searchOnce(request: SystemSearch, cuts: InterruptedSteps): SearchedSystem {
+function searchOnce(request: SystemSearch, interruptions: InterruptedSteps): SearchedSystem {
   const { config, properties, options, mode } = request;
   const { instance, beginning } = config;
   // The reduction is unsound for liveness: on an infinite execution, losing a message differs from never delivering it.
@@ -110,7 +110,7 @@ function searchOnce(request: SystemSearch, cuts: InterruptedSteps): SearchedSyst
     checkpoint: 'save' in space ? request.checkpoint() : undefined,
     forbids(property, label: Decisions) {
       if (property.kind !== 'alwaysPossible' || property.without === undefined) return false;
-      if (cuts === 'not taken' && label.some(isInterrupted)) return true;
+      if (interruptions === 'not taken' && label.some(isInterrupted)) return true;
       const { without } = property;
       space.symmetry?.compareWithout(property.name, without, label);
       if (isReduced && label.some((decision) => distinguishesDuplicates(without, decision)))

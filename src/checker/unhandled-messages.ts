@@ -18,19 +18,19 @@ export function unhandledMessages(
   { nodes }: Instance,
   envelopes: readonly RoutedEnvelope[],
 ): readonly UnheardMessage[] {
-  const unheard = new Map<string, UnheardMessage>();
+  const unhandled = new Map<string, UnheardMessage>();
   for (const { from, to, target, message } of envelopes) {
     const node = nodes[target];
     if (node === undefined) continue;
     const { machine } = definitionOf(node, to).process;
     const { type } = message;
-    if (!handlesEvent(machine, type) && !unheard.has(`${to} ${type}`))
-      unheard.set(`${to} ${type}`, {
+    if (!handlesEvent(machine, type) && !unhandled.has(`${to} ${type}`))
+      unhandled.set(`${to} ${type}`, {
         from,
         to,
         type,
         suggestion: suggestion(type, userEvents(machine)),
       });
   }
-  return [...unheard.values()];
+  return [...unhandled.values()];
 }

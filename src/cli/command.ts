@@ -46,8 +46,8 @@ function reportError(error: unknown, program: Command, argv: readonly string[], 
 
 /** Rejects an empty argument. An unset shell variable produces one, and as a path it would mean the current folder. */
 function rejectEmptyArgument(argv: readonly string[]): void {
-  const place = argv.indexOf('');
-  const before = argv[place - 1];
+  const emptyIndex = argv.indexOf('');
+  const before = argv[emptyIndex - 1];
   // These two options have their own error message.
   if (before === undefined || before === '--seed' || before === '--crash') return;
   throw new UserError(
@@ -61,8 +61,8 @@ function rejectEmptyArgument(argv: readonly string[]): void {
  */
 function rejectMissingValue(program: Command, argv: readonly string[]): void {
   const command = program.commands.find((one) => one.name() === argv[0]);
-  for (const [index, word] of argv.entries()) {
-    const option = command?.options.find((one) => one.long === word);
+  for (const [index, argument] of argv.entries()) {
+    const option = command?.options.find((one) => one.long === argument);
     const next = argv[index + 1] ?? '';
     if (option?.required === true && next.startsWith('--'))
       throw new UserError(`option '${option.flags}' needs a value, but is followed by ${next}`);

@@ -71,16 +71,16 @@ const duplicateSignalMs = 300;
 
 /** The first signal ends the work with the results so far; the second ends the process at once. */
 function onInterrupt(stop: () => void): () => void {
-  const ignore = (): void => {
-    for (const signal of stopSignals) process.off(signal, once);
+  const unsubscribe = (): void => {
+    for (const signal of stopSignals) process.off(signal, onSignal);
   };
-  const once = (): void => {
-    ignore();
+  const onSignal = (): void => {
+    unsubscribe();
     ignoreDuplicateSignals();
     stop();
   };
-  for (const signal of stopSignals) process.on(signal, once);
-  return ignore;
+  for (const signal of stopSignals) process.on(signal, onSignal);
+  return unsubscribe;
 }
 
 function ignoreDuplicateSignals(): void {

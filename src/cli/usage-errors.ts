@@ -43,25 +43,25 @@ export function usageError(
   calledAs: string,
 ): string {
   const commands = program.commands.map((command) => command.name());
-  const typed = argv.find((word) => !word.startsWith('-')) ?? '';
-  const command = commands.includes(typed) ? `${typed} ` : '';
+  const commandName = argv.find((argument) => !argument.startsWith('-')) ?? '';
+  const command = commands.includes(commandName) ? `${commandName} ` : '';
   const message = error.message
     .replace(/^error: /, '')
     .replace(/\s*\(Did you mean (one of )?([^?)]*)\?\)/, '; did you mean $2?')
     .replaceAll('\n', ' ')
     .trim();
   const option = /^unknown option '([^']+)'/.exec(message)?.[1] ?? '';
-  const why = optionHints[typed]?.[option];
-  if (why !== undefined) return `\`${typed}\` has no ${option}: ${why}`;
+  const hint = optionHints[commandName]?.[option];
+  if (hint !== undefined) return `\`${commandName}\` has no ${option}: ${hint}`;
   switch (error.code) {
     case 'commander.help':
       return `name a command: ${commands.join(', ')}; \`${calledAs} --help\` describes them`;
     case 'commander.unknownCommand':
-      return `there is no command "${typed}"${suggestion(typed, commands)}`;
+      return `there is no command "${commandName}"${suggestion(commandName, commands)}`;
     case 'commander.missingArgument':
-      return `\`${typed}\` needs ${requiredArguments[typed] ?? requiredArguments.run}; \`${calledAs} ${command}--help\` shows examples`;
+      return `\`${commandName}\` needs ${requiredArguments[commandName] ?? requiredArguments.run}; \`${calledAs} ${command}--help\` shows examples`;
     case 'commander.excessArguments':
-      return `\`${typed}\` takes one SYSTEM or FILE but was given more; options start with two dashes, as in --json`;
+      return `\`${commandName}\` takes one SYSTEM or FILE but was given more; options start with two dashes, as in --json`;
     case 'commander.optionMissingArgument':
       return `${message.replace(/ argument missing$/, '')} needs a value; \`${calledAs} ${command}--help\` shows examples`;
     default:

@@ -49,9 +49,9 @@ async function measure(kills: number): Promise<Recording> {
   const version = etcdVersion();
   const total = kills * etcdSettings.length;
   console.error(`etcd ${version}: ${total} leader kills in ${etcdSettings.length} local clusters`);
-  let done = 0;
+  let completed = 0;
   const onFailover = (): void => {
-    if (++done % 30 === 0) console.error(`${done} of ${total}`);
+    if (++completed % 30 === 0) console.error(`${completed} of ${total}`);
   };
   const { signal } = abortController;
   const running = etcdSettings.map((setting) =>

@@ -167,8 +167,10 @@ function counterexampleOf(graph: StateGraph, { start, edges }: Path, defectAt: D
     const before = node.state.location.split(' | ');
     node = target();
     // Among parallel regions, show only those whose state has changed.
-    const moved = node.state.location.split(' | ').filter((part) => !before.includes(part));
-    story.push(moved.join('') === '' ? step.text : `${step.text} -> ${moved.join(' | ')}`);
+    const changedParts = node.state.location.split(' | ').filter((part) => !before.includes(part));
+    story.push(
+      changedParts.join('') === '' ? step.text : `${step.text} -> ${changedParts.join(' | ')}`,
+    );
   }
   const events = edges.map(({ step }) => step.event);
   return { defect: defectAt(node) as Defect, start, events, story };

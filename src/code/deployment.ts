@@ -15,20 +15,20 @@ const restartRules: readonly string[] = ['timer-lost', 'duplicate-effect'];
  * has on its own is not a finding of the deployment.
  */
 export function analyseDeployment(
-  old: Program,
+  previous: Program,
   next: Program,
   samples: ResolvedSamples,
   options: WorkflowQuestion = {},
 ): Analysis {
   if (next.resume === undefined)
     throw new UserError(`${next.name} persists nothing, so there is no deployment to check`);
-  const own = analyse(next, samples, options).answer;
-  const ownKeys = own.findings.map(({ rule, states }) =>
+  const baseline = analyse(next, samples, options).answer;
+  const baselineKeys = baseline.findings.map(({ rule, states }) =>
     defectKey({ rule, subject: states[0] ?? '' }),
   );
   const result = analyse(
-    deployed(old, next),
-    { ...samples, ignore: [...samples.ignore, ...ownKeys, ...restartRules] },
+    withDeployment(previous, next),
+    { ...samples, ignore: [...samples.ignore, ...baselineKeys, ...restartRules] },
     options,
   );
   const { answer } = result;
@@ -43,7 +43,7 @@ export function analyseDeployment(
           fix: 'migrate the persisted state, or keep the old version until its executions have ended',
         } as const),
   );
-  const others = own.findings.length;
+  const others = baseline.findings.length;
   return {
     ...result,
     answer: {
@@ -59,7 +59,7 @@ export function analyseDeployment(
   };
 }
 
-function deployed(old: Program, next: Program): Program {
+function withDeployment(previous: Program, next: Program): Program {
   const after = (state: ProgramState): ProgramState => ({
     key: `new ${state.key}`,
     location: state.location,
@@ -97,7 +97,7 @@ function deployed(old: Program, next: Program): Program {
     terminates: next.terminates,
     regions: next.regions ?? [],
     rules: next.rules,
-    starts: () => old.starts().map(({ text, state }) => ({ text, state: before(state) })),
+    starts: () => previous.starts().map(({ text, state }) => ({ text, state: before(state) })),
     summary: () => ({ ...next.summary(false), defects: [] }),
   };
 }

@@ -18,7 +18,7 @@ export const emptyLedger: Ledger = { unconfirmed: [], uncompensated: [], counts:
 export class EffectRules {
   /** The compensations of each call that has any. Any one of them is enough. */
   readonly compensations: ReadonlyMap<string, readonly string[]>;
-  readonly #undoing: ReadonlySet<string>;
+  readonly #compensationNames: ReadonlySet<string>;
   readonly #samples: ResolvedSamples;
 
   constructor(calls: readonly string[], samples: ResolvedSamples) {
@@ -30,7 +30,7 @@ export class EffectRules {
       ...shared,
       ...samples.compensations,
     ]);
-    this.#undoing = new Set([...this.compensations.values()].flat());
+    this.#compensationNames = new Set([...this.compensations.values()].flat());
     this.#samples = samples;
   }
 
@@ -64,7 +64,7 @@ export class EffectRules {
   ): { readonly ledger: Ledger; readonly defects: readonly Defect[] } {
     const isRepeated = ledger.unconfirmed.some((one) => one[0] === name && one[1] === input);
     const isIdempotent = this.isIdempotent(name);
-    const { unconfirmed, uncompensated, counts } = this.attempted(
+    const { unconfirmed, uncompensated, counts } = this.recordAttempt(
       this.confirm(ledger, name, input),
       name,
     );
@@ -89,8 +89,8 @@ export class EffectRules {
   }
 
   /** Records an attempted compensation. An attempt is enough, since the program cannot control whether it succeeds. */
-  attempted(ledger: Ledger, name: string): Ledger {
-    if (!this.#undoing.has(name)) return ledger;
+  recordAttempt(ledger: Ledger, name: string): Ledger {
+    if (!this.#compensationNames.has(name)) return ledger;
     const isPermanent = (call: string): boolean => !this.compensations.get(call)?.includes(name);
     return {
       unconfirmed: ledger.unconfirmed.filter(([call]) => isPermanent(call)),
@@ -100,14 +100,14 @@ export class EffectRules {
   }
 
   /** The defects to report when an execution fails: one for each call that is still uncompensated. */
-  atFailure({ uncompensated }: Ledger): readonly Defect[] {
+  defectsAtFailure({ uncompensated }: Ledger): readonly Defect[] {
     return uncompensated.map((name) => {
-      const undo = this.compensations.get(name)?.join(' or ');
+      const compensationNames = this.compensations.get(name)?.join(' or ');
       return {
         rule: 'missing-compensation',
         subject: name,
-        what: `the workflow fails after ${name} has taken effect, without running ${undo}`,
-        fix: `run ${undo} on this path; a call that failed or timed out may have taken effect, too`,
+        what: `the workflow fails after ${name} has taken effect, without running ${compensationNames}`,
+        fix: `run ${compensationNames} on this path; a call that failed or timed out may have taken effect, too`,
       };
     });
   }
@@ -139,12 +139,12 @@ export class EffectRules {
     });
   }
 
-  /** The count of every call in `effects`, in a fixed order, with that of `increased` incremented (up to 2). */
-  #counts(counts: EffectCounts, increased?: string): EffectCounts {
+  /** The count of every call in `effects`, in a fixed order, with that of `incrementedName` incremented (up to 2). */
+  #counts(counts: EffectCounts, incrementedName?: string): EffectCounts {
     const count = (name: string): number =>
       Math.min(
         2,
-        (Object.hasOwn(counts, name) ? (counts[name] ?? 0) : 0) + Number(name === increased),
+        (Object.hasOwn(counts, name) ? (counts[name] ?? 0) : 0) + Number(name === incrementedName),
       );
     return Object.fromEntries(this.#samples.effects.map((name) => [name, count(name)]));
   }

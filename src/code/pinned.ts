@@ -69,14 +69,14 @@ const replacements = (
 export function withPinnedValues<T>(
   usage: Usage,
   isTaken: (uuid: string) => boolean,
-  work: () => T,
+  callback: () => T,
 ): T {
   const outer = currentStep;
   const originals = replacements.map(([owner, name]) => owner[name]);
   currentStep = { usage, isTaken, uuids: 0 };
   for (const [owner, name, value] of replacements) owner[name] = value;
   try {
-    return work();
+    return callback();
   } finally {
     currentStep = outer;
     for (const [index, [owner, name]] of replacements.entries()) owner[name] = originals[index];

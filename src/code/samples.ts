@@ -94,52 +94,56 @@ const fields = [
 export const invalidSamples = (path: string, value: unknown, expected: string): UserError =>
   new UserError(`in the samples, ${path} is ${formatValue(value)}; it must be ${expected}`);
 
-/** Throws if a name is not in `known`, since a misspelt name would otherwise be silently ignored. */
-export function validateNames(path: string, names: Iterable<string>, known: readonly string[]) {
+/** Throws if a name is not in `validNames`, since a misspelt name would otherwise be silently ignored. */
+export function validateNames(
+  path: string,
+  names: Iterable<string>,
+  validNames: readonly string[],
+) {
   for (const name of names)
-    if (!known.includes(name))
+    if (!validNames.includes(name))
       throw new UserError(
-        `in the samples, ${path} has the unknown name "${name}"${suggestion(name, known)}`,
+        `in the samples, ${path} has the unknown name "${name}"${suggestion(name, validNames)}`,
       );
 }
 
-export function entriesOf(path: string, value: unknown = {}): readonly [string, unknown][] {
+export function parseEntries(path: string, value: unknown = {}): readonly [string, unknown][] {
   if (!isRecord(value)) throw invalidSamples(path, value, 'an object');
   return Object.entries(value).filter(([, one]) => one !== undefined);
 }
 
-function namesOf(path: string, value: unknown = []): readonly string[] {
+function parseNames(path: string, value: unknown = []): readonly string[] {
   if (Array.isArray(value) && value.every((one) => typeof one === 'string')) return value;
   throw invalidSamples(path, value, 'a list of names');
 }
 
-function wholeNumber(path: string, value: unknown, least: number): number {
-  if (Number.isInteger(value) && (value as number) >= least) return value as number;
-  throw invalidSamples(path, value, `a whole number, ${least} or more`);
+function parseWholeNumber(path: string, value: unknown, min: number): number {
+  if (Number.isInteger(value) && (value as number) >= min) return value as number;
+  throw invalidSamples(path, value, `a whole number, ${min} or more`);
 }
 
-function boundsOf(given: unknown): Required<Bounds> {
-  const all = Object.fromEntries(entriesOf('bounds', given));
+function parseBounds(config: unknown): Required<Bounds> {
+  const all = Object.fromEntries(parseEntries('bounds', config));
   validateNames('bounds', Object.keys(all), ['crashes', 'events', 'states', 'draws']);
-  const events = entriesOf('bounds.events', all.events).map(
-    ([type, most]) => [type, wholeNumber(`bounds.events.${type}`, most, 0)] as const,
+  const events = parseEntries('bounds.events', all.events).map(
+    ([type, max]) => [type, parseWholeNumber(`bounds.events.${type}`, max, 0)] as const,
   );
   return {
-    crashes: wholeNumber('bounds.crashes', all.crashes ?? 1, 0),
+    crashes: parseWholeNumber('bounds.crashes', all.crashes ?? 1, 0),
     events: Object.fromEntries(events),
-    states: wholeNumber('bounds.states', all.states ?? 20_000, 1),
-    draws: wholeNumber('bounds.draws', all.draws ?? 3, 1),
+    states: parseWholeNumber('bounds.states', all.states ?? 20_000, 1),
+    draws: parseWholeNumber('bounds.draws', all.draws ?? 3, 1),
   };
 }
 
 /** Validates a samples config and fills in its defaults. `options` lists the extra fields that the front end allows. */
 export async function resolveSamples(
-  given: unknown = {},
+  config: unknown = {},
   options: readonly string[] = [],
 ): Promise<ResolvedSamples> {
-  const all = Object.fromEntries(entriesOf('the config', given));
+  const all = Object.fromEntries(parseEntries('the config', config));
   validateNames('the config', Object.keys(all), [...fields, ...options]);
-  const bounds = boundsOf(all.bounds);
+  const bounds = parseBounds(all.bounds);
   const listed: string[] = [];
   const values = async (path: string, value: unknown): Promise<readonly unknown[]> => {
     const isArbitrary = typeof (value as Arbitrary<unknown> | null)?.generate === 'function';
@@ -153,7 +157,7 @@ export async function resolveSamples(
   };
   const lists = async (field: string) => {
     const result = new Map<string, readonly unknown[]>();
-    for (const [name, value] of entriesOf(field, all[field]))
+    for (const [name, value] of parseEntries(field, all[field]))
       result.set(name, await values(`${field}.${name}`, value));
     return result;
   };
@@ -161,25 +165,26 @@ export async function resolveSamples(
   if (input?.length === 0) throw invalidSamples('input', input, 'a list of at least one value');
   const events = await lists('events');
   const outputs = new Map<string, (input: unknown) => readonly unknown[]>();
-  for (const [name, value] of entriesOf('outputs', all.outputs)) {
+  for (const [name, value] of parseEntries('outputs', all.outputs)) {
     const path = `outputs.${name}`;
     if (typeof value === 'function') listed.push(`${path} (computed)`);
-    const fixed = typeof value === 'function' ? undefined : await values(path, value);
+    const fixedValues = typeof value === 'function' ? undefined : await values(path, value);
     outputs.set(name, (callInput) => {
-      const list: unknown = fixed ?? (value as (input: unknown) => unknown)(callInput);
+      const list: unknown = fixedValues ?? (value as (input: unknown) => unknown)(callInput);
       if (!Array.isArray(list)) throw invalidSamples(`the result of ${path}`, list, 'a list');
       return list;
     });
   }
-  const invariants = entriesOf('invariants', all.invariants).map(([name, holds]) => {
+  const invariants = parseEntries('invariants', all.invariants).map(([name, holds]) => {
     if (typeof holds !== 'function')
       throw invalidSamples(`invariants.${name}`, holds, 'a function');
     return [name, holds as (state: unknown, effects: EffectCounts) => boolean] as const;
   });
-  const compensations = entriesOf('compensations', all.compensations).map(
-    ([name, undo]) => [name, namesOf(`compensations.${name}`, [undo].flat())] as const,
+  const compensations = parseEntries('compensations', all.compensations).map(
+    ([name, compensation]) =>
+      [name, parseNames(`compensations.${name}`, [compensation].flat())] as const,
   );
-  const ignore = namesOf('ignore', all.ignore);
+  const ignore = parseNames('ignore', all.ignore);
   const ignoredRules = ignore.map((one) => one.replace(/:.*/s, ''));
   validateNames('ignore', ignoredRules, Object.keys(workflowRules));
   return {
@@ -188,8 +193,8 @@ export async function resolveSamples(
     outputs,
     errors: await lists('errors'),
     invariants: new Map(invariants),
-    effects: namesOf('effects', all.effects),
-    idempotent: namesOf('idempotent', all.idempotent),
+    effects: parseNames('effects', all.effects),
+    idempotent: parseNames('idempotent', all.idempotent),
     compensations: new Map(compensations),
     bounds,
     ignore,

@@ -51,12 +51,12 @@ export class StateGraph {
   #add(state: ProgramState): GraphNode {
     const defects = state.defects.filter((defect) => !isIgnored(this.#ignore, defect));
     // A defect may come from the step into the state, so defects and gaps are part of the node's identity.
-    const remarks = [...defects, ...state.gaps].map(({ what }) => what).join('\n');
+    const messages = [...defects, ...state.gaps].map(({ what }) => what).join('\n');
     for (let salt = ''; ; salt += '+') {
-      const id = digest(`${state.key}\n${remarks}`) + salt;
-      const known = this.#nodes.get(id);
-      if (known?.state.key === state.key) return known;
-      if (known !== undefined) continue;
+      const id = digest(`${state.key}\n${messages}`) + salt;
+      const existing = this.#nodes.get(id);
+      if (existing?.state.key === state.key) return existing;
+      if (existing !== undefined) continue;
       let edges: readonly Edge[] | undefined;
       const node = {
         id,

@@ -60,19 +60,22 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
     return choices.get(key) as Choice;
   };
   const { states } = samples.bounds;
-  const expanded = new Map<string, readonly Choice[]>();
+  const choiceCache = new Map<string, readonly Choice[]>();
   /** The steps available at a node. The graph keeps every state, so the state budget applies to simulated runs too. */
   const choicesAt = (id: string): readonly Choice[] => {
     if (id === '') return [];
-    if (!expanded.has(id)) {
+    if (!choiceCache.has(id)) {
       const node = graph.at(id);
       const isOverBudget = graph.size > states && node.state.status !== 'ended';
       const isOpen = isOverBudget || node.state.gaps.length > 0;
-      expanded.set(id, isOpen ? [outOfBoundsStep] : node.edges().map(({ step }) => choiceOf(step)));
+      choiceCache.set(
+        id,
+        isOpen ? [outOfBoundsStep] : node.edges().map(({ step }) => choiceOf(step)),
+      );
     }
-    return expanded.get(id) as readonly Choice[];
+    return choiceCache.get(id) as readonly Choice[];
   };
-  const isCut = ({ id }: GraphNode): boolean => choicesAt(id).includes(outOfBoundsStep);
+  const isTruncated = ({ id }: GraphNode): boolean => choicesAt(id).includes(outOfBoundsStep);
   const process = defineProcess({
     machine: hostMachine(address, graph, states),
     input: 0,
@@ -80,11 +83,11 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
   });
 
   const isChecked = (rule: string): boolean => !samples.ignore.includes(rule);
-  const isExcused = (rule: string, node: GraphNode): boolean =>
-    isCut(node) || !isChecked(`${rule}:${node.state.location}`);
-  const without = (decision: Decision): boolean =>
+  const isExempt = (rule: string, node: GraphNode): boolean =>
+    isTruncated(node) || !isChecked(`${rule}:${node.state.location}`);
+  const isCrashDecision = (decision: Decision): boolean =>
     decision.type === 'choose' && crashes.has(decision.event.type);
-  const absent = (name: string, rule: string, subject?: string) =>
+  const noDefectInvariant = (name: string, rule: string, subject?: string) =>
     invariant(
       name,
       (view: View) =>
@@ -97,15 +100,15 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
     ...(program.terminates ? [['infinite-loop', mayStop] as const] : []),
   ] as const;
   const isRegionLive = (region: string) => (node: GraphNode) =>
-    isExcused('deadlock', node) ||
+    isExempt('deadlock', node) ||
     canRegionProgress(node, region) ||
     !isChecked(`deadlock:${node.state.waitingRegions?.get(region)?.subject}`);
   const isKnown = (view: View): boolean => contextIn(view)?.id !== '';
   const canStep = (node: GraphNode): boolean =>
-    isCut(node) ||
+    isTruncated(node) ||
     node.edges().some(({ step, target }) => step.kind !== 'crash' && target() !== node);
   const maySettle = (node: GraphNode): boolean =>
-    !isCut(node) && (mayStop(node) || (!program.terminates && canStep(node)));
+    !isTruncated(node) && (mayStop(node) || (!program.terminates && canStep(node)));
   return defineSystem({
     name: program.name,
     nodes: () => ({ [address]: process }),
@@ -124,24 +127,26 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
       return isDecided ? undefined : 'the run ends before the workflow does';
     }) as never,
     properties: [
-      ...program.rules.filter(isChecked).map((rule) => absent(`no ${rule}`, rule)),
-      ...[...samples.invariants.keys()].map((name) => absent(name, 'invariant', name)),
+      ...program.rules.filter(isChecked).map((rule) => noDefectInvariant(`no ${rule}`, rule)),
+      ...[...samples.invariants.keys()].map((name) => noDefectInvariant(name, 'invariant', name)),
       ...liveness
         .filter(([rule]) => isChecked(rule))
         .map(([rule, isLive]) =>
           alwaysPossible(
             `no ${rule}`,
-            test((node) => isExcused(rule, node) || isLive(node)),
-            { without },
+            test((node) => isExempt(rule, node) || isLive(node)),
+            { without: isCrashDecision },
           ),
         ),
       ...(isChecked('deadlock') ? (program.regions ?? []) : []).map((region) =>
-        alwaysPossible(`no deadlock in ${region}`, test(isRegionLive(region)), { without }),
+        alwaysPossible(`no deadlock in ${region}`, test(isRegionLive(region)), {
+          without: isCrashDecision,
+        }),
       ),
       // This verdict is `unknown` exactly if a state has unexplored successors: its goal is never true within the
       // constraint, but might be beyond it.
       alwaysPossible('search is complete', () => false, {
-        from: test(isCut),
+        from: test(isTruncated),
         premise: () => true,
       }),
     ] as never,

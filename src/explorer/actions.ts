@@ -66,7 +66,10 @@ function settingsOf(body: Body): Partial<Settings> {
   return changed as Partial<Settings>;
 }
 
-const isSwitch = { test: (value: unknown) => typeof value === 'boolean', words: 'true or false' };
+const booleanValidator = {
+  test: (value: unknown) => typeof value === 'boolean',
+  words: 'true or false',
+};
 
 const settingValidators: Readonly<
   Record<string, { readonly test: (value: unknown) => boolean; readonly words: string }>
@@ -75,8 +78,8 @@ const settingValidators: Readonly<
     test: (value) => value === 'asynchronous' || value === 'synchronous',
     words: 'asynchronous or synchronous',
   },
-  faults: isSwitch,
-  limited: isSwitch,
+  faults: booleanValidator,
+  limited: booleanValidator,
   maxStates: {
     test: (value) => Number.isSafeInteger(value) && (value as number) > 0,
     words: 'a whole number above zero',

@@ -11,7 +11,7 @@ export type Diagram = 'diagram' | 'here' | 'there';
 export interface ExplorerApi {
   state(): Promise<PageState>;
   /** Executes a page action. Rejects with an error whose `status` is 409 if `body.version` is out of date. */
-  act(name: string, body: ActionBody): Promise<PageState>;
+  dispatch(name: string, body: ActionBody): Promise<PageState>;
   readonly cluster: ClusterApi;
   /** The progress of the search. */
   finding(): Promise<ReturnType<SessionController['finding']>>;

@@ -52,10 +52,10 @@ export function autoStep(session: ExplorerSession, bound: number = maxSteps): Au
  */
 export function randomOffer(session: ExplorerSession): Offer | undefined {
   const offers = offersOf(session);
-  const draw = seedrandom.alea(`${session.settings.seed}/step ${session.position}`);
+  const random = seedrandom.alea(`${session.settings.seed}/step ${session.position}`);
   // Most enabled decisions are faults, so a uniform draw would rarely choose anything else.
   const steps = offers.filter(({ decision }) => !isFault(decision));
   const faults = offers.filter(({ decision }) => isFault(decision));
-  const pool = steps.length === 0 || (faults.length > 0 && draw() < 0.2) ? faults : steps;
-  return pool[Math.floor(draw() * pool.length)];
+  const pool = steps.length === 0 || (faults.length > 0 && random() < 0.2) ? faults : steps;
+  return pool[Math.floor(random() * pool.length)];
 }

@@ -26,13 +26,13 @@ export interface Comparison {
 /** Compares the whole paths, regardless of the current position. Times are ignored. */
 export function comparisonOf(here: ExplorerSession, there: ExplorerSession): Comparison {
   const [one, other] = [decisionsOf(here), decisionsOf(there)];
-  const differs = one.findIndex((decision, index) => decision !== other[index]);
-  const same = differs < 0 ? one.length : differs;
+  const divergenceIndex = one.findIndex((decision, index) => decision !== other[index]);
+  const prefixLength = divergenceIndex < 0 ? one.length : divergenceIndex;
   return {
-    same,
-    sentence: describeDifference(same, one, other),
-    here: labelOf(here, same),
-    there: labelOf(there, same),
+    same: prefixLength,
+    sentence: describeDifference(prefixLength, one, other),
+    here: labelOf(here, prefixLength),
+    there: labelOf(there, prefixLength),
   };
 }
 
@@ -46,18 +46,23 @@ function entriesOf({ path, loaded }: ExplorerSession) {
 }
 
 function describeDifference(
-  same: number,
+  prefixLength: number,
   one: readonly string[],
   other: readonly string[],
 ): string {
-  const steps = same === 1 ? 'The first step is' : `The first ${same} steps are`;
-  if (one.length === same && other.length === same) return 'Both runs take the same steps.';
-  if (one.length === same) return `${steps} the same; then this run ends, and the other continues.`;
-  if (other.length === same)
+  const steps = prefixLength === 1 ? 'The first step is' : `The first ${prefixLength} steps are`;
+  if (one.length === prefixLength && other.length === prefixLength)
+    return 'Both runs take the same steps.';
+  if (one.length === prefixLength)
+    return `${steps} the same; then this run ends, and the other continues.`;
+  if (other.length === prefixLength)
     return `${steps} the same; then the other run ends, and this one continues.`;
-  const begin = same === 0 ? 'The runs differ from the first step on.' : `${steps} the same.`;
+  const prefixSentence =
+    prefixLength === 0 ? 'The runs differ from the first step on.' : `${steps} the same.`;
   const isReordered = one.toSorted().join('\n') === other.toSorted().join('\n');
-  return isReordered ? `${begin} Both take the same steps, in a different order.` : begin;
+  return isReordered
+    ? `${prefixSentence} Both take the same steps, in a different order.`
+    : prefixSentence;
 }
 
 function labelOf(session: ExplorerSession, index: number): string | undefined {
@@ -124,7 +129,8 @@ function describeState(node: NodeState | undefined): string {
 
 function describeLog({ disk }: NodeState): string {
   const entries = disk.log.map(
-    (entry, place) => `${describeLogEntry(entry)}${place < disk.durable ? '' : ' (not durable)'}`,
+    (entry, entryIndex) =>
+      `${describeLogEntry(entry)}${entryIndex < disk.durable ? '' : ' (not durable)'}`,
   );
   return entries.length === 0 ? 'empty' : entries.join(', ');
 }
@@ -145,8 +151,8 @@ export function withComparison(
     const other = openFile(instance.system, file, { named, module });
     return { ...session, other: { name, session: other } };
   } catch (error) {
-    const why = isUserError(error) ? error.message : 'its decisions are damaged';
-    throw new UserError(`${name} cannot be compared: ${why}`);
+    const reason = isUserError(error) ? error.message : 'its decisions are damaged';
+    throw new UserError(`${name} cannot be compared: ${reason}`);
   }
 }
 

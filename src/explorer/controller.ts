@@ -32,7 +32,7 @@ export class SessionController {
   /**
    * The cached view model. It is computed lazily, because the cluster view changes the session without displaying it.
    */
-  #presented: ReturnType<typeof present> | undefined;
+  #viewModel: ReturnType<typeof present> | undefined;
   #version = 0;
   readonly #searcher: Searcher | undefined;
   #finding: SearchTask | StageTask | undefined;
@@ -41,16 +41,16 @@ export class SessionController {
   constructor(session: ExplorerSession, searcher?: Searcher) {
     this.#searcher = searcher;
     this.#session = session;
-    this.#presented = present(session);
+    this.#viewModel = present(session);
   }
 
   get session(): ExplorerSession {
     return this.#session;
   }
 
-  #present(): ReturnType<typeof present> {
-    this.#presented ??= present(this.#session);
-    return this.#presented;
+  #getViewModel(): ReturnType<typeof present> {
+    this.#viewModel ??= present(this.#session);
+    return this.#viewModel;
   }
 
   /** Handles a request of the cluster view. Throws a {@link RequestError}. */
@@ -59,7 +59,7 @@ export class SessionController {
       const { session, response } = handleClusterRequest(this.#session, request);
       if (session !== this.#session) {
         this.#session = session;
-        this.#presented = undefined;
+        this.#viewModel = undefined;
         this.#version += 1;
       }
       return response;
@@ -71,22 +71,22 @@ export class SessionController {
 
   /** The state that the page renders. `message` reports the result of the last action. */
   state(message = '') {
-    return { ...this.#present().shown, ...this.finding(), message };
+    return { ...this.#getViewModel().shown, ...this.finding(), message };
   }
 
   /** The state of the search, if any, and the version of the session. */
   finding() {
     const canSearch = this.#searcher !== undefined;
-    return { version: this.#version, canSearch, finding: this.#finding?.shown() };
+    return { version: this.#version, canSearch, finding: this.#finding?.toView() };
   }
 
   /** Executes an action of the page. Throws a {@link RequestError}. */
-  act(
+  dispatch(
     name: string,
     body: Readonly<Record<string, unknown>>,
   ): ReturnType<SessionController['state']> {
     const action = Object.hasOwn(actions, name) ? actions[name] : undefined;
-    const search = Object.hasOwn(this.#searching, name) ? this.#searching[name] : undefined;
+    const search = Object.hasOwn(this.#searchActions, name) ? this.#searchActions[name] : undefined;
     if (action === undefined && search === undefined)
       throw new RequestError(404, `unknown action /${name}`);
     // If two windows share the session, the stale one must not choose from an outdated list of decisions.
@@ -97,15 +97,15 @@ export class SessionController {
       );
     try {
       if (search !== undefined) return search(body);
-      const done = action?.(this.#session, this.#present().offers, body);
-      return this.setSession(done?.session ?? this.#session, done?.message);
+      const result = action?.(this.#session, this.#getViewModel().offers, body);
+      return this.setSession(result?.session ?? this.#session, result?.message);
     } catch (error) {
       if (isUserError(error)) throw new RequestError(400, error.message);
       throw error;
     }
   }
 
-  readonly #searching: Readonly<
+  readonly #searchActions: Readonly<
     Record<
       string,
       (body: Readonly<Record<string, unknown>>) => ReturnType<SessionController['state']>
@@ -139,7 +139,7 @@ export class SessionController {
       return this.state();
     },
     show: ({ property }) => {
-      const session = this.#finding?.leadingTo(property);
+      const session = this.#finding?.counterexampleSession(property);
       if (session === undefined) throw new RequestError(400, 'no search has been started');
       return this.setSession({ ...session, settings: this.#session.settings });
     },
@@ -160,7 +160,7 @@ export class SessionController {
 
   /** Replaces the session. */
   setSession(session: ExplorerSession, message?: string): ReturnType<SessionController['state']> {
-    this.#presented = present(session);
+    this.#viewModel = present(session);
     this.#session = session;
     this.#version += 1;
     return this.state(message);
@@ -178,8 +178,8 @@ export class SessionController {
     const { path } = this.#session;
     // The initial state has no decision.
     const steps = path.flatMap(({ entry }, step) => (entry === undefined ? [] : [step]));
-    const places = momentPositions(toReplay(this.#session), { rows: diagramRows });
-    return places.map(({ y, decisions }) => ({ y, step: steps[decisions - 1] ?? 0 }));
+    const positions = momentPositions(toReplay(this.#session), { rows: diagramRows });
+    return positions.map(({ y, decisions }) => ({ y, step: steps[decisions - 1] ?? 0 }));
   }
 
   /**
@@ -191,7 +191,7 @@ export class SessionController {
   }
 
   /** The diagram of one of two compared runs: the whole current path (`here`) or the second run (`there`). */
-  compared(side: 'here' | 'there'): string {
+  comparisonDiagram(side: 'here' | 'there'): string {
     const { other, path } = this.#session;
     if (other === undefined) throw new RequestError(404, 'there is no second run to compare with');
     if (this.#pair?.path !== path || this.#pair.other !== other) {

@@ -8,13 +8,18 @@ import { chartKey, type DrawnCharts } from './machine-charts.ts';
 /** Renders one statechart per distinct machine. The colour palette is omitted, since the page already includes it. */
 export async function drawCharts(...instances: readonly Instance[]): Promise<DrawnCharts> {
   const nodes = instances.flatMap((instance) => instance.nodes);
-  const hosted = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
-  const machines = new Map(hosted.map(({ stepper: { machine } }) => [chartKey(machine), machine]));
-  const drawn = [...machines].map(async ([key, machine]) => {
+  const definitions = nodes.flatMap(({ processes, families }) => [
+    ...processes,
+    ...families.values(),
+  ]);
+  const machines = new Map(
+    definitions.map(({ stepper: { machine } }) => [chartKey(machine), machine]),
+  );
+  const chartEntries = [...machines].map(async ([key, machine]) => {
     const svg = await statechart(machineChart(`Statechart of ${machine.id}`, [machine]));
     return [key, svg.replace(/<style>.*?<\/style>/s, '')] as const;
   });
-  return Object.fromEntries(await Promise.all(drawn));
+  return Object.fromEntries(await Promise.all(chartEntries));
 }
 
 /**
@@ -23,13 +28,13 @@ export async function drawCharts(...instances: readonly Instance[]): Promise<Dra
  */
 export function parameterVariants({ system, parameters }: Instance): readonly Instance[] {
   const specs: ParameterSpecs = system.parameters ?? {};
-  return Object.entries(specs).flatMap(([name, given]) => {
-    const { default: usual, oneOf, min = 0 } = specificationOf(given);
+  return Object.entries(specs).flatMap(([name, spec]) => {
+    const { default: defaultValue, oneOf, min = 0 } = specificationOf(spec);
     const values =
       oneOf ??
-      (typeof usual === 'boolean'
+      (typeof defaultValue === 'boolean'
         ? [true, false]
-        : typeof usual === 'number'
+        : typeof defaultValue === 'number'
           ? [min, min + 1]
           : []);
     return values

@@ -1,6 +1,6 @@
 /** The explorer as a standalone page, which holds the session itself and needs no server. */
 import { type AnySystem, isUserError, type RunFile } from '../model/index.ts';
-import { linkedRun, linkOf } from '../reports/page/run-link.ts';
+import { decodeRunLink, linkOf } from '../reports/page/run-link.ts';
 import type { ExplorerApi } from './api.ts';
 import { withComparison } from './comparison.ts';
 import { RequestError, SessionController } from './controller.ts';
@@ -37,7 +37,7 @@ export function inPage(
   );
   const openLink = async (link: string) => {
     try {
-      const session = open(await linkedRun(link, options.named ?? system.name));
+      const session = open(await decodeRunLink(link, options.named ?? system.name));
       return controller.setSession({ ...session, position: session.path.length - 1 });
     } catch (error) {
       if (isUserError(error)) throw new RequestError(400, error.message);
@@ -46,13 +46,14 @@ export function inPage(
   };
   return {
     state: async () => controller.state(),
-    act: async (name, body) => controller.act(name, body),
+    dispatch: async (name, body) => controller.dispatch(name, body),
     cluster: async (request) => controller.cluster(request),
     finding: async () => controller.finding(),
     moments: async () => controller.moments(),
     charts: async () => charts,
     diagramUrl(diagram) {
-      const svg = diagram === 'diagram' ? controller.diagram() : controller.compared(diagram);
+      const svg =
+        diagram === 'diagram' ? controller.diagram() : controller.comparisonDiagram(diagram);
       return dataUrl('image/svg+xml', svg);
     },
     standalone: {

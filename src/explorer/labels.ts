@@ -18,7 +18,7 @@ import {
   truncateText,
 } from '../reports/story/words.ts';
 import type { StopReason } from './auto-step.ts';
-import { pointsOf } from './offers.ts';
+import { crashPointsOf } from './offers.ts';
 import type { PropertyStatus } from './property-status.ts';
 
 /** The heading for each kind of enabled decision. */
@@ -49,7 +49,7 @@ export function decisionLabel(
 ): string {
   const label = plainLabel(instance, before, decision);
   if (!('crashAfter' in decision) || decision.crashAfter === undefined) return label;
-  const points = pointsOf(effects);
+  const points = crashPointsOf(effects);
   const next = points[decision.crashAfter];
   const count = `after ${decision.crashAfter} of ${points.length} effects`;
   return next === undefined
@@ -65,9 +65,10 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
     }
     case 'drop': {
       const { from, to, message, cause, position = 0 } = decision;
-      const why = cause === 'down' ? `: ${to} is down` : cause === 'cut' ? ': the link is cut' : '';
-      const place = position === 0 ? '' : ` (position ${position + 1} in its queue)`;
-      return `${formatMessage(message)} from ${from} to ${to} is lost${place}${why}`;
+      const reason =
+        cause === 'down' ? `: ${to} is down` : cause === 'cut' ? ': the link is cut' : '';
+      const positionNote = position === 0 ? '' : ` (position ${position + 1} in its queue)`;
+      return `${formatMessage(message)} from ${from} to ${to} is lost${positionNote}${reason}`;
     }
     case 'fire':
       return `${decision.process}: the ${formatTimer(timerName(instance, before, decision))} fires`;
@@ -81,8 +82,8 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
       return `${decision.node}: its disk acknowledges ${recordBeingWritten(instance, before, decision)} without persisting it`;
     case 'failWrite': {
       const disk = before.nodes[instance.node(decision.node).index]?.disk;
-      const stops = disk?.writes[0]?.failure === undefined ? ', and it stops' : '';
-      return `${decision.node}: writing ${recordBeingWritten(instance, before, decision)} fails${stops}`;
+      const stopNote = disk?.writes[0]?.failure === undefined ? ', and it stops' : '';
+      return `${decision.node}: writing ${recordBeingWritten(instance, before, decision)} fails${stopNote}`;
     }
     case 'crash':
       return `${decision.node} crashes`;
@@ -197,8 +198,8 @@ export function describeMarks(effects: readonly Executed[]): readonly string[] {
 }
 
 /** The details that follow a property's status. */
-export function statusNote(judgement: PropertyStatus): string {
-  const { kind, status, at, isViolatedNow, exercised, goal, claimedUnder } = judgement;
+export function statusNote(propertyStatus: PropertyStatus): string {
+  const { kind, status, at, isViolatedNow, exercised, goal, claimedUnder } = propertyStatus;
   if (status === 'not claimed') {
     const timing = claimedUnder?.timing === undefined ? '' : `under ${claimedUnder.timing} timing`;
     const faults = claimedUnder?.faults === undefined ? '' : 'where nothing fails';
@@ -222,8 +223,8 @@ export function statusNote(judgement: PropertyStatus): string {
 
 /** Describes why automatic stepping stopped. */
 export function describeStop(stop: StopReason, steps: number): string {
-  const taken = steps === 1 ? 'One step' : `${steps} steps`;
-  const prefix = steps === 0 ? 'Nothing happened' : taken;
+  const stepCountText = steps === 1 ? 'One step' : `${steps} steps`;
+  const prefix = steps === 0 ? 'Nothing happened' : stepCountText;
   switch (stop) {
     case 'settled':
       return `${prefix}: the system has settled.`;

@@ -52,15 +52,15 @@ export function goLive(session: ExplorerSession): ExplorerSession {
   if (session.copies === undefined) return session.isLive ? session : { ...session, isLive: true };
   const live = { ...session, copies: undefined, isLive: true };
   const path = session.path.slice(0, 1);
-  for (const [step, known] of session.path.entries()) {
-    if (known.entry === undefined) continue;
+  for (const [step, recorded] of session.path.entries()) {
+    if (recorded.entry === undefined) continue;
     const before = path.at(-1) as Visit;
     try {
-      const next = visit(live, before, known.entry.decision, known.entry.atUs);
+      const next = visit(live, before, recorded.entry.decision, recorded.entry.atUs);
       const isSame =
         before === session.path[step - 1] &&
-        countInFlight(next.state) === countInFlight(known.state);
-      path.push(isSame ? known : next);
+        countInFlight(next.state) === countInFlight(recorded.state);
+      path.push(isSame ? recorded : next);
     } catch (error) {
       // On a FIFO link, an additional copy of a message can disable a later decision.
       if (step <= session.position) throw error;
@@ -116,14 +116,14 @@ function anchorOf(session: ExplorerSession): Anchor {
   reproduceLoadedRun(session);
   const { instance, position, startIndex, settings, system, scenario } = session;
   const { seed } = settings;
-  const known = anchors.get(currentVisit(session));
-  if (known?.seed === seed) return known;
-  const own = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
+  const cached = anchors.get(currentVisit(session));
+  if (cached?.seed === seed) return cached;
+  const definition = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
   const simulation =
     position === 0 && startIndex === 0
       ? new InteractiveSimulation({
           instance,
-          settings: runSettings(session, session.requests, own?.faults),
+          settings: runSettings(session, session.requests, definition?.faults),
           seed,
         })
       : new InteractiveSimulation({
@@ -176,12 +176,12 @@ export function reproduceLoadedRun(session: ExplorerSession): void {
   reproducedRuns.add(loaded);
   const { seed, origin, faults, parameters, copies } = loaded.file.header;
   if (seed === undefined || copies !== undefined || loaded.path.length < 2) return;
-  const own = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
+  const definition = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
   // A saved explorer session's operations include manual requests, so the scenario's own workload is used instead.
-  const requests = origin === 'explorer' ? (own ?? {}) : session.requests;
+  const requests = origin === 'explorer' ? (definition ?? {}) : session.requests;
   try {
     const instance = withWorkload(instantiate(system, parameters), requests);
-    const settings = runSettings(session, requests, faults ?? own?.faults);
+    const settings = runSettings(session, requests, faults ?? definition?.faults);
     anchorPath(loaded.path, new InteractiveSimulation({ instance, settings, seed }), seed);
   } catch {
     // The system no longer accepts the settings of the file. The rest of the path is resumed from its states.

@@ -14,8 +14,8 @@ const chartKeys = new WeakMap<AnyStateMachine, string>();
 
 /** A hash of the machine's states and transitions, so that a page never shows another machine's chart. */
 export function chartKey(machine: AnyStateMachine): string {
-  const known = chartKeys.get(machine);
-  if (known !== undefined) return known;
+  const cached = chartKeys.get(machine);
+  if (cached !== undefined) return cached;
   const digest = new Digest();
   digest.text(JSON.stringify(machineChart('', [machine])));
   const key = digest.hex();
@@ -30,18 +30,26 @@ export function activeStates({ root }: AnyStateMachine, value: StateValue): read
 
 /** The names of all states of the machines of a system. */
 export function stateNames({ nodes }: Instance): ReadonlySet<string> {
-  const within = (node: AnyStateNode): readonly string[] =>
-    Object.values(node.states).flatMap((child) => [child.key, ...within(child as AnyStateNode)]);
-  const hosted = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
-  return new Set(hosted.flatMap(({ stepper }) => within(stepper.machine.root as AnyStateNode)));
+  const descendantKeys = (node: AnyStateNode): readonly string[] =>
+    Object.values(node.states).flatMap((child) => [
+      child.key,
+      ...descendantKeys(child as AnyStateNode),
+    ]);
+  const definitions = nodes.flatMap(({ processes, families }) => [
+    ...processes,
+    ...families.values(),
+  ]);
+  return new Set(
+    definitions.flatMap(({ stepper }) => descendantKeys(stepper.machine.root as AnyStateNode)),
+  );
 }
 
 function leafStates(node: AnyStateNode, value: StateValue | undefined): readonly string[] {
   const parts =
     typeof value === 'string' ? [[value, undefined] as const] : Object.entries(value ?? {});
-  const within = parts.flatMap(([name, inner]) => {
+  const leaves = parts.flatMap(([name, inner]) => {
     const child = node.states[name] as AnyStateNode | undefined;
     return child === undefined ? [] : leafStates(child, inner);
   });
-  return within.length === 0 ? [node.id] : within;
+  return leaves.length === 0 ? [node.id] : leaves;
 }

@@ -72,13 +72,13 @@ function offerOf(session: ExplorerSession, decision: Decision): Offer {
 /** The fault bounds: those of the scope if the user has enabled the limits, and otherwise unbounded. */
 function scopeOf({ scope, settings }: ExplorerSession): FullScope {
   if (settings.limited) return scope;
-  const any = Number.MAX_SAFE_INTEGER;
-  const unbounded = Object.fromEntries(faultNames.map((name) => [name, any]));
+  const unlimited = Number.MAX_SAFE_INTEGER;
+  const unbounded = Object.fromEntries(faultNames.map((name) => [name, unlimited]));
   return { ...scope, ...unbounded };
 }
 
 /** The sends and writes of a step. A crash can occur before the first and after each of them. */
-export function pointsOf(effects: readonly Executed[]): readonly Executed[] {
+export function crashPointsOf(effects: readonly Executed[]): readonly Executed[] {
   return effects.filter(({ type }) => type === 'send' || type === 'write' || type === 'replace');
 }
 
@@ -89,7 +89,7 @@ function crashesWithin(
   fullStep: Offer,
 ): readonly Offer[] {
   if (!session.settings.faults || state.faults.crashes >= scope.crashes) return [];
-  return pointsOf(fullStep.effects).map((_, crashAfter) => {
+  return crashPointsOf(fullStep.effects).map((_, crashAfter) => {
     const decision = { ...(fullStep.decision as ActingDecision), crashAfter };
     return { ...offerOf(session, decision), effects: fullStep.effects };
   });
@@ -101,8 +101,8 @@ export function uninterruptedEffects(session: ExplorerSession, step: number): re
   const decision = session.path[step]?.entry?.decision;
   if (before === undefined || decision === undefined || kindOf(decision) !== 'crashWithin')
     return [];
-  const { crashAfter, ...whole } = decision as ActingDecision;
-  return visit(session, before, whole as ActingDecision).entry?.effects ?? [];
+  const { crashAfter, ...uninterrupted } = decision as ActingDecision;
+  return visit(session, before, uninterrupted as ActingDecision).entry?.effects ?? [];
 }
 
 /** Up to this number of nodes, all partitions are shown. */

@@ -132,11 +132,11 @@ const resolverPlugin: Plugin = {
   name: 'resolving',
   setup({ onResolve, resolve }) {
     onResolve({ filter: /^file:/ }, ({ path }) => ({ path: fileURLToPath(path) }));
-    const ownErrors = {};
+    const reentryMarker = {};
     onResolve({ filter: /^(counterpoint|xstate)(\/|$)/ }, ({ path, kind, pluginData }) =>
-      pluginData === ownErrors
+      pluginData === reentryMarker
         ? undefined
-        : resolve(path, { kind, resolveDir: explorerFolder, pluginData: ownErrors }),
+        : resolve(path, { kind, resolveDir: explorerFolder, pluginData: reentryMarker }),
     );
   },
 };

@@ -32,10 +32,10 @@ export interface PropertyStatus {
 /** Evaluates each property on the path up to the current state. */
 export function evaluateProperties(session: ExplorerSession): readonly PropertyStatus[] {
   const { instance, path, position, loaded, settings } = session;
-  const walked = path.slice(0, position + 1);
-  const evaluated = statesToEvaluate(instance, walked);
-  const named = loaded?.file.header.property;
-  const isClaimedHere = applicableClaims(instance, walked, settings.timing);
+  const prefix = path.slice(0, position + 1);
+  const evaluated = statesToEvaluate(instance, prefix);
+  const recordedProperty = loaded?.file.header.property;
+  const isClaimedHere = applicableClaims(instance, prefix, settings.timing);
   return instance.properties.map((property): PropertyStatus => {
     const { name, kind, description, claimedUnder } = property;
     const at = evaluated.flatMap(({ index, before, after }) =>
@@ -44,7 +44,7 @@ export function evaluateProperties(session: ExplorerSession): readonly PropertyS
     const last = evaluated.at(-1);
     const goal = last === undefined ? undefined : goalOf(property, last.after);
     // A check wrote this counterexample, so the property's `claimedUnder` conditions are known to be met.
-    const isClaimed = name === named || isClaimedHere(claimedUnder);
+    const isClaimed = name === recordedProperty || isClaimedHere(claimedUnder);
     const isDecidable =
       kind === 'invariant' ||
       kind === 'transition' ||
@@ -80,9 +80,9 @@ interface EvaluatedStep {
 }
 
 /** The states to evaluate. A state with a pending immediate choice is in the middle of a step. */
-function statesToEvaluate(instance: Instance, walked: readonly Visit[]): readonly EvaluatedStep[] {
+function statesToEvaluate(instance: Instance, prefix: readonly Visit[]): readonly EvaluatedStep[] {
   const evaluated: EvaluatedStep[] = [];
-  for (const [index, { state }] of walked.entries())
+  for (const [index, { state }] of prefix.entries())
     if (openImmediateChoices(instance, state).length === 0)
       evaluated.push({ index, before: evaluated.at(-1)?.after, after: viewOf(instance, state) });
   return evaluated;

@@ -42,10 +42,10 @@ export function* randomSearch(
   );
   // The number of partitions is exponential in the nodes; they are left to the exhaustive search.
   const limits = { scope: { ...scope, partitions: 0 }, timing: settings.timing };
-  const draw = seedrandom.alea(String(settings.seed));
-  const pick = <T>(list: readonly T[]): T | undefined => list[Math.floor(draw() * list.length)];
+  const random = seedrandom.alea(String(settings.seed));
+  const pick = <T>(list: readonly T[]): T | undefined => list[Math.floor(random() * list.length)];
   const choose = ({ state }: Visit): Decision | undefined => {
-    const wantsFault = draw() < faultProbability;
+    const wantsFault = random() < faultProbability;
     const enabled = enabledDecisions(instance, state, limits);
     const preferred = enabled.filter((decision) => isFault(decision) === wantsFault);
     return pick(preferred.length > 0 ? preferred : enabled);

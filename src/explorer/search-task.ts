@@ -43,7 +43,7 @@ export class SearchTask {
   readonly #search: Search;
   #status: SearchView['status'] = 'running';
   #text = 'The search begins.';
-  #within = '';
+  #boundsText = '';
   #results: readonly PropertyResult[] = [];
   #notes: readonly string[] = [];
   #hasWalked = false;
@@ -52,7 +52,7 @@ export class SearchTask {
     session: ExplorerSession,
     property: string | undefined,
     searcher: Searcher,
-    done: OnResult,
+    onResult: OnResult,
   ) {
     this.#origin = session;
     this.#search = searcher(queryFrom(session, property), (progress: Progress) => {
@@ -61,10 +61,10 @@ export class SearchTask {
       if (this.#hasWalked || progress.distinct < statesBeforeWalks) return;
       this.#hasWalked = true;
       // If a machine throws, the exhaustive search reports it with its path.
-      this.#walk(property, done).catch(() => {});
+      this.#walk(property, onResult).catch(() => {});
     });
     this.#search.found.then(
-      (found) => this.#finish(found, done),
+      (found) => this.#finish(found, onResult),
       (error: unknown) => {
         this.#status = 'failed';
         this.#text = error instanceof Error ? error.message : String(error);
@@ -81,12 +81,12 @@ export class SearchTask {
     if (this.isRunning) this.#search.stop();
   }
 
-  shown(): SearchView {
+  toView(): SearchView {
     return {
       status: this.#status,
       step: this.#origin.position,
       words: this.#text,
-      within: this.#within,
+      within: this.#boundsText,
       notes: this.#notes,
       results: this.#results.map(({ run, ...result }) => ({
         ...result,
@@ -96,7 +96,7 @@ export class SearchTask {
   }
 
   /** Returns the session in which the search started, extended by that property's counterexample. */
-  leadingTo(property: unknown): ExplorerSession {
+  counterexampleSession(property: unknown): ExplorerSession {
     const run = this.#results.find(({ name }) => name === property)?.run;
     if (run === undefined)
       throw new UserError(
@@ -105,14 +105,14 @@ export class SearchTask {
     return withContinuation(this.#origin, run);
   }
 
-  async #walk(property: string | undefined, done: OnResult): Promise<void> {
+  async #walk(property: string | undefined, onResult: OnResult): Promise<void> {
     const { path, position } = this.#origin;
     const walks = randomSearch(this.#origin, property);
     for (;;) {
       await new Promise((resume) => setTimeout(resume));
       if (!this.isRunning) return;
-      const { done: isOver, value: found } = walks.next();
-      if (!isOver) continue;
+      const { done: isDone, value: found } = walks.next();
+      if (!isDone) continue;
       if (found === undefined) return;
       this.stop();
       this.#status = 'done';
@@ -121,7 +121,7 @@ export class SearchTask {
         path: [...path.slice(0, position + 1), ...found.visits],
         isLive: false,
       };
-      const hint = done(this.#origin, next) ? ' Forward ▶ follows it.' : '';
+      const hint = onResult(this.#origin, next) ? ' Forward ▶ follows it.' : '';
       this.#text = `${found.property} can be violated: ${found.visits.length} more steps lead there.${hint}`;
       this.#notes = [
         'A random walk found this path; a shorter one may exist. The other properties are not decided.',
@@ -130,13 +130,13 @@ export class SearchTask {
     }
   }
 
-  #finish(found: SearchOutcome, done: OnResult): void {
+  #finish(found: SearchOutcome, onResult: OnResult): void {
     if (!this.isRunning) return;
     const { position } = this.#origin;
     this.#status = 'done';
     if (!('result' in found)) {
-      const why = found.because === 'memory' ? 'it ran out of memory' : 'the search was stopped';
-      this.#text = `Unknown: ${why} after ${describeProgress(found.at)}. No violation was found up to that point.`;
+      const reason = found.because === 'memory' ? 'it ran out of memory' : 'the search was stopped';
+      this.#text = `Unknown: ${reason} after ${describeProgress(found.at)}. No violation was found up to that point.`;
       return;
     }
     const { result } = found;
@@ -147,9 +147,9 @@ export class SearchTask {
     this.#results = propertyResults(result, position);
     this.#notes = notesOf(result);
     const { scope, timing } = result;
-    this.#within =
+    this.#boundsText =
       scope === undefined ? '' : `${timing} timing, ${describeFaultBudget(scope, faults)}`;
-    const isAhead = done(this.#origin, next);
+    const isAhead = onResult(this.#origin, next);
     this.#text = describeResult(result, position, isAhead);
     if (result.verdict === 'unknown' && !result.complete)
       this.#text +=

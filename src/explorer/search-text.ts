@@ -31,13 +31,15 @@ function isUndecided({ verdict, reason }: CheckedProperty): boolean {
 /** The undecided properties, with reasons. */
 export function notesOf(result: CheckResult): readonly string[] {
   const { properties, notAsked, merged, scope, verdict } = result;
-  const open = properties.filter(isUndecided).map(({ name }) => name);
-  const why =
+  const undecided = properties.filter(isUndecided).map(({ name }) => name);
+  const explanation =
     verdict === 'violated' ? 'the search ended at the first violation' : 'the search ended early';
   const copies = scope?.copies ?? 1;
   const advice = properties.length > 1 ? ' Select one of them to check it alone.' : '';
   return [
-    ...(open.length === 0 ? [] : [`Not decided, since ${why}: ${open.join(', ')}.${advice}`]),
+    ...(undecided.length === 0
+      ? []
+      : [`Not decided, since ${explanation}: ${undecided.join(', ')}.${advice}`]),
     ...(notAsked.length === 0
       ? []
       : [
@@ -94,11 +96,11 @@ function describeViolation(
   const loopsFrom = run?.header.loopsFrom;
   if (loopsFrom !== undefined) {
     const last = run?.decisions.length ?? 0;
-    const forever =
+    const cycleText =
       loopsFrom >= last
         ? 'nothing more happens then'
         : `${loopsFrom + 1 === last ? `step ${last} then repeats` : `steps ${loopsFrom + 1} to ${last} then repeat`} forever`;
-    return { word: 'can be violated', note: `by an infinite run: ${path}; ${forever}` };
+    return { word: 'can be violated', note: `by an infinite run: ${path}; ${cycleText}` };
   }
   return steps === 0
     ? { word: 'violated here', note: 'no further step is needed' }
@@ -118,21 +120,21 @@ function describePath(run: RunFile | undefined, position: number): string {
 /** Summarises the search result. `isAhead` says whether the counterexample was appended to the path. */
 export function describeResult(result: CheckResult, position: number, isAhead: boolean): string {
   const states = describeStates(result.distinct);
-  const worst = nearestViolation(result);
+  const nearest = nearestViolation(result);
   const checked = result.properties.length;
-  if (worst !== undefined) {
-    const run = worst.counterexample as RunFile;
-    if (stepsOf(run, position) === 0) return `${worst.name} is violated here.`;
-    const path = `${worst.name} can be violated: ${describePath(run, position)}.`;
+  if (nearest !== undefined) {
+    const run = nearest.counterexample as RunFile;
+    if (stepsOf(run, position) === 0) return `${nearest.name} is violated here.`;
+    const path = `${nearest.name} can be violated: ${describePath(run, position)}.`;
     return isAhead ? `${path} Forward ▶ follows it.` : path;
   }
   if (checked === 0) return 'Nothing to check: no property is claimed after this path.';
   if (result.verdict === 'unknown')
     return `Unknown: ${states} were searched without finding a violation, but some reachable states were not visited.`;
-  const what = checked === 1 ? (result.properties[0]?.name ?? '') : 'a property';
+  const subject = checked === 1 ? (result.properties[0]?.name ?? '') : 'a property';
   if (result.verdict === 'violated')
     return `${states} are reachable from here, and none of them satisfies the goal.`;
-  return `No run from here violates ${what}: ${states} are reachable, and all were visited.`;
+  return `No run from here violates ${subject}: ${states} are reachable, and all were visited.`;
 }
 
 /** The violation with the shortest counterexample. */
@@ -158,12 +160,14 @@ export function describeProgress({ distinct, depth }: Progress): string {
 /** The remaining fault budget of the search: `1 more restart, no more crashes, loss`. */
 export function describeFaultBudget(scope: FullScope, faults: FaultCount): string {
   const left = (Object.keys(faultNouns) as (keyof FaultCount)[]).flatMap((name) => {
-    const [one, many] = faultNouns[name];
+    const [one, plural] = faultNouns[name];
     // Users can inject crashes and partitions on the page, so these two are mentioned even if the scope has none.
     if (scope[name] + faults[name] === 0 && name !== 'crashes' && name !== 'partitions') return [];
     const rest = Math.max(0, scope[name] - faults[name]);
     const more = faults[name] > 0 ? 'more ' : '';
-    return [rest === 0 ? `no ${more}${many}` : `at most ${rest} ${more}${rest === 1 ? one : many}`];
+    return [
+      rest === 0 ? `no ${more}${plural}` : `at most ${rest} ${more}${rest === 1 ? one : plural}`,
+    ];
   });
   const network = [
     scope.loss ? 'messages can be lost' : 'no message is lost',

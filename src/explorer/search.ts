@@ -63,7 +63,7 @@ function decisionsOf({ path, position }: ExplorerSession): readonly Decision[] {
 function copiesOf(session: ExplorerSession): number | undefined {
   const { instance, copies, scope, path, position, startIndex } = session;
   const current = path[position]?.state as State;
-  const most = Math.max(
+  const maxCopies = Math.max(
     ...path.slice(0, position + 1).map(({ state }) => maxCopiesInFlight(state)),
   );
   if (copies !== undefined) {
@@ -76,7 +76,7 @@ function copiesOf(session: ExplorerSession): number | undefined {
     }
     if (stateDigest(instance, state) !== stateDigest(instance, current)) return copies;
   }
-  return most > scope.copies ? most : undefined;
+  return maxCopies > scope.copies ? maxCopies : undefined;
 }
 
 function maxCopiesInFlight({ flight }: State): number {
@@ -90,9 +90,9 @@ function maxCopiesInFlight({ flight }: State): number {
 export function withContinuation(session: ExplorerSession, run: RunFile): ExplorerSession {
   const { path, position, instance, copies } = session;
   const rest = run.decisions.slice(position);
-  const walked = path.slice(0, position + 1);
+  const prefix = path.slice(0, position + 1);
   for (const allowed of new Set([copies, run.header.copies])) {
-    const next = walk({ instance, copies: allowed }, walked, rest);
+    const next = walk({ instance, copies: allowed }, prefix, rest);
     if (next === undefined) continue;
     if (stateDigest(instance, (next.at(-1) as Visit).state) !== run.footer.state) continue;
     const claim = claimOf(run.header, next);
@@ -103,10 +103,10 @@ export function withContinuation(session: ExplorerSession, run: RunFile): Explor
 
 function walk(
   model: Pick<ExplorerSession, 'instance' | 'copies'>,
-  walked: readonly Visit[],
+  prefix: readonly Visit[],
   rest: RunFile['decisions'],
 ): readonly Visit[] | undefined {
-  const path = [...walked];
+  const path = [...prefix];
   try {
     for (const { decision } of rest) path.push(visit(model, path.at(-1) as Visit, decision));
   } catch {

@@ -92,7 +92,7 @@ function requestHandler(controller: SessionController) {
         return { status: 200, type: 'image/svg+xml', body: controller.diagram() };
       case '/here.svg':
       case '/there.svg': {
-        const body = controller.compared(path === '/here.svg' ? 'here' : 'there');
+        const body = controller.comparisonDiagram(path === '/here.svg' ? 'here' : 'there');
         return { status: 200, type: 'image/svg+xml', body };
       }
       case '/run.jsonl': {
@@ -107,10 +107,10 @@ function requestHandler(controller: SessionController) {
   };
 
   const write = async (path: string, request: IncomingMessage): Promise<Reply> => {
-    const body = await bodyOf(request, path === '/compare' ? maxRunBytes : maxBodyBytes);
+    const body = await readBody(request, path === '/compare' ? maxRunBytes : maxBodyBytes);
     return jsonReply(
       200,
-      path === '/cluster' ? controller.cluster(body) : controller.act(path.slice(1), body),
+      path === '/cluster' ? controller.cluster(body) : controller.dispatch(path.slice(1), body),
     );
   };
 
@@ -131,11 +131,11 @@ function requestHandler(controller: SessionController) {
 
 /** Guards against DNS rebinding and cross-site request forgery. */
 function rejectCrossSite({ headers }: IncomingMessage, port: number): void {
-  const own = [`127.0.0.1:${port}`, `localhost:${port}`];
-  if (headers.host === undefined || !own.includes(headers.host))
+  const allowedHosts = [`127.0.0.1:${port}`, `localhost:${port}`];
+  if (headers.host === undefined || !allowedHosts.includes(headers.host))
     throw new RequestError(403, `this page is served only at 127.0.0.1:${port}`);
   const { origin } = headers;
-  if (origin !== undefined && !own.some((host) => origin === `http://${host}`))
+  if (origin !== undefined && !allowedHosts.some((host) => origin === `http://${host}`))
     throw new RequestError(403, 'cross-origin requests are rejected');
 }
 
@@ -143,9 +143,9 @@ const maxBodyBytes = 16_384;
 /** Enough for a run file with tens of thousands of decisions. */
 const maxRunBytes = 5_000_000;
 
-async function bodyOf(
+async function readBody(
   request: IncomingMessage,
-  most: number,
+  maxBytes: number,
 ): Promise<Readonly<Record<string, unknown>>> {
   const type = request.headers['content-type'] ?? '';
   if (type.split(';')[0]?.trim() !== 'application/json')
@@ -154,7 +154,7 @@ async function bodyOf(
   let size = 0;
   for await (const chunk of request) {
     size += (chunk as Buffer).length;
-    if (size > most) throw new RequestError(413, `the body is longer than ${most} bytes`);
+    if (size > maxBytes) throw new RequestError(413, `the body is longer than ${maxBytes} bytes`);
     chunks.push(chunk as Buffer);
   }
   let body: unknown;
@@ -201,8 +201,8 @@ function headersOf(type: string, name?: string): Record<string, string> {
 function sendError(response: ServerResponse, error: unknown): void {
   const isRejection = error instanceof RequestError;
   const status = isRejection ? error.status : 500;
-  const words = error instanceof Error ? error.message : String(error);
-  const { body, type } = jsonReply(status, { error: words });
+  const message = error instanceof Error ? error.message : String(error);
+  const { body, type } = jsonReply(status, { error: message });
   // The rest of a rejected body is not read.
   response.writeHead(status, { ...headersOf(type), connection: 'close' });
   response.end(body);

@@ -118,10 +118,11 @@ export interface SessionOptions {
  *     applied(openSession(twoPhaseCommit), { type: 'crash', node: 'p1' })
  */
 export function openSession(system: AnySystem, options: SessionOptions = {}): ExplorerSession {
-  const named = options.scenario === undefined ? undefined : scenarioOf(system, options.scenario);
-  const { parameters, operations, workload } = named?.scenario ?? {};
-  const given = { ...parameters, ...options.parameters };
-  return createSession(system, options, given, { operations, workload }, undefined);
+  const namedScenario =
+    options.scenario === undefined ? undefined : scenarioOf(system, options.scenario);
+  const { parameters, operations, workload } = namedScenario?.scenario ?? {};
+  const mergedParameters = { ...parameters, ...options.parameters };
+  return createSession(system, options, mergedParameters, { operations, workload }, undefined);
 }
 
 /**
@@ -232,10 +233,10 @@ export function currentVisit({ path, position }: ExplorerSession): Visit {
 export function applyDecision(session: ExplorerSession, decision: Decision): ExplorerSession {
   const { path, position, loaded } = session;
   const key = canonical(decision);
-  for (const known of [path, isOnLoadedPath(session) ? (loaded?.path ?? []) : []]) {
-    const next = known[position + 1]?.entry?.decision;
+  for (const candidatePath of [path, isOnLoadedPath(session) ? (loaded?.path ?? []) : []]) {
+    const next = candidatePath[position + 1]?.entry?.decision;
     if (next !== undefined && canonical(next) === key)
-      return { ...session, path: known, position: position + 1 };
+      return { ...session, path: candidatePath, position: position + 1 };
   }
   const next = visit(session, currentVisit(session), decision);
   return { ...session, path: [...path.slice(0, position + 1), next], position: position + 1 };

@@ -28,9 +28,9 @@ export class StageTask {
   constructor(session: ExplorerSession, searcher: Searcher) {
     this.#origin = session;
     this.#checkAll(searcher).then(
-      (words) => {
+      (text) => {
         this.#status = 'done';
-        this.#text = words;
+        this.#text = text;
       },
       (error: unknown) => {
         const message = error instanceof Error ? error.message : String(error);
@@ -45,7 +45,7 @@ export class StageTask {
     if (this.#status === 'running') this.#search?.stop();
   }
 
-  shown(): SearchView {
+  toView(): SearchView {
     const names = this.#origin.instance.properties.map(({ name }) => name);
     const unchecked = names.filter((name) => !this.#checked.has(name));
     const hasNote = this.#status === 'done' && this.#checked.size > 0 && unchecked.length > 0;
@@ -60,7 +60,7 @@ export class StageTask {
   }
 
   /** A session with the parameters of the stage, on the path of its counterexample. */
-  leadingTo(stage: unknown): ExplorerSession {
+  counterexampleSession(stage: unknown): ExplorerSession {
     const file = this.#counterexamples.get(stage);
     if (file === undefined)
       throw new UserError(`the last check has no run to show for ${JSON.stringify(stage)}`);

@@ -64,15 +64,15 @@ export function sessionView(session: ExplorerSession, offers: readonly Offer[]) 
     offers: groupsOf(session, offers),
     hasStages: session.stages.length > 0,
     fewCuts: hasFewCuts(session),
-    properties: evaluateProperties(session).map((judgement) => ({
-      name: judgement.name,
-      kind: judgement.kind,
-      description: judgement.description ?? '',
-      status: judgement.status,
-      isViolatedNow: judgement.isViolatedNow,
-      exercised: judgement.exercised,
-      at: judgement.at,
-      note: statusNote(judgement),
+    properties: evaluateProperties(session).map((propertyStatus) => ({
+      name: propertyStatus.name,
+      kind: propertyStatus.kind,
+      description: propertyStatus.description ?? '',
+      status: propertyStatus.status,
+      isViolatedNow: propertyStatus.isViolatedNow,
+      exercised: propertyStatus.exercised,
+      at: propertyStatus.at,
+      note: statusNote(propertyStatus),
     })),
     history: historyOf(session),
     story: storyOf(session),
@@ -116,10 +116,10 @@ function nodeView(session: ExplorerSession, definition: NodeDefinition) {
     hasChanged: before !== undefined && before !== node,
     unreachable,
     writes: writes.length,
-    log: log.map((entry, place) => ({
+    log: log.map((entry, entryIndex) => ({
       words: describeLogEntry(entry),
       process: entry.process === id ? '' : entry.process,
-      isDurable: place < durable,
+      isDurable: entryIndex < durable,
     })),
     processes: processesOf(definition, node),
   };
@@ -129,8 +129,9 @@ function processesOf(definition: NodeDefinition, node: NodeState) {
   if (!node.up) return [];
   return node.running.map(({ address, state }) => {
     const { machine } = definitionOf(definition, address).stepper;
-    const place = definition.processes.findIndex((process) => process.address === address);
-    const [operation, ...others] = place < 0 ? [] : enabledOperations(definition, node, place);
+    const processIndex = definition.processes.findIndex((process) => process.address === address);
+    const [operation, ...others] =
+      processIndex < 0 ? [] : enabledOperations(definition, node, processIndex);
     const { snapshot, timers } = state;
     return {
       address,
@@ -159,7 +160,10 @@ function messagesInFlight({ instance, path, position }: ExplorerSession) {
   const { state } = currentVisit({ path, position } as ExplorerSession);
   return state.flight.flat().flatMap((link) =>
     link
-      .filter((one, place) => link.findIndex((other) => sameEnvelope(other, one)) === place)
+      .filter(
+        (one, envelopeIndex) =>
+          link.findIndex((other) => sameEnvelope(other, one)) === envelopeIndex,
+      )
       .map((one) => ({
         from: one.from,
         to: one.to,
@@ -177,7 +181,7 @@ function messagesInFlight({ instance, path, position }: ExplorerSession) {
 function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
   const { instance, path, position, loaded } = session;
   const { state } = currentVisit(session);
-  const ahead = path[position + 1]?.entry?.decision;
+  const nextDecision = path[position + 1]?.entry?.decision;
   const groups: {
     kind: string;
     nature: string;
@@ -188,7 +192,8 @@ function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
     const { kind, decision, effects } = offer;
     if (groups.at(-1)?.kind !== kind)
       groups.push({ kind, nature: categoryOf(kind), heading: headings[kind], offers: [] });
-    const isAhead = ahead !== undefined && JSON.stringify(ahead) === JSON.stringify(decision);
+    const isAhead =
+      nextDecision !== undefined && JSON.stringify(nextDecision) === JSON.stringify(decision);
     groups.at(-1)?.offers.push({
       index,
       label: decisionLabel(instance, state, decision, effects),
@@ -203,8 +208,8 @@ function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
 /** The effects of an offer in one line; empty for faults whose label is enough. */
 function describeOffer({ kind, effects, next }: Offer, before: State): string {
   if (kind === 'crashWithin') return '';
-  const words = describeEffects(effects);
-  if (words !== '' || !effects.some(({ type }) => type === 'step')) return words;
+  const description = describeEffects(effects);
+  if (description !== '' || !effects.some(({ type }) => type === 'step')) return description;
   const hasChanged = next.state.nodes.some(
     (node, index) => nodeKey(node) !== nodeKey(before.nodes[index] as NodeState),
   );
@@ -216,8 +221,8 @@ function historyOf(session: ExplorerSession) {
   const first = Math.max(1, position - historyWindow);
   const until = Math.min(path.length, position + historyWindow + 1);
   const isOnClaimedPath = claim !== undefined && path.includes(claim.last);
-  return path.slice(first, until).map(({ entry }, place) => {
-    const step = first + place;
+  return path.slice(first, until).map(({ entry }, offset) => {
+    const step = first + offset;
     const before = path[step - 1]?.state as State;
     if (entry === undefined) throw new Error('invariant broken: a step without a decision');
     const { decision, effects, atUs } = entry;

@@ -3,7 +3,8 @@ import type { SourceLocation } from './finding.ts';
 
 export function createLocator(text: string, file: string): (offset: number) => SourceLocation {
   const starts = [0];
-  for (const { index, 0: ending } of text.matchAll(/\r\n?|\n/g)) starts.push(index + ending.length);
+  for (const { index, 0: lineBreak } of text.matchAll(/\r\n?|\n/g))
+    starts.push(index + lineBreak.length);
   return (offset) => {
     let [low, high] = [0, starts.length - 1];
     while (low < high) {

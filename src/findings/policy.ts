@@ -29,7 +29,7 @@ export type Suppressed<F> = F & { readonly suppression: Suppression };
 /**
  * Applies a policy to a file's findings, and sorts them by severity. `file` is relative to the patterns' base folder.
  */
-export function underPolicy<F extends SourceFinding & { readonly ids?: readonly string[] }>(
+export function applyPolicy<F extends SourceFinding & { readonly ids?: readonly string[] }>(
   all: readonly F[],
   file: string,
   { suppress = [], severity = {} }: Policy,

@@ -75,36 +75,38 @@ export function checkHistory<State>(
   for (const [index, operation] of operations.entries())
     assertOperation(operation, model, () => where(index));
   const parts = partitionsOf(operations, model);
-  const searched = createSearches(parts, model);
-  if (searched === undefined) return tooLargeResult(model, operations, parts);
+  const searches = createSearches(parts, model);
+  if (searches === undefined) return tooLargeResult(model, operations, parts);
   searchRoundRobin(
-    searched.map(({ search }) => search),
+    searches.map(({ search }) => search),
     maxSteps,
   );
-  const bad = searched.find(({ search }) => search.progress === 'illegal');
-  const open = searched.filter(({ search }) => search.progress === 'open');
+  const illegal = searches.find(({ search }) => search.progress === 'illegal');
+  const unfinished = searches.filter(({ search }) => search.progress === 'open');
   const explanation =
-    bad === undefined ? undefined : explain(model, bad.key, bad.operations, bad.search);
+    illegal === undefined
+      ? undefined
+      : explain(model, illegal.key, illegal.operations, illegal.search);
   return {
     model: model.name,
     operations: operations.length,
-    verdict: bad !== undefined ? 'violated' : open.length > 0 ? 'unknown' : 'holds',
+    verdict: illegal !== undefined ? 'violated' : unfinished.length > 0 ? 'unknown' : 'holds',
     exercised: operations.some((operation) => !isPending(operation)),
     ...(explanation === undefined ? {} : { explanation }),
-    ...(bad !== undefined || open.length === 0
+    ...(illegal !== undefined || unfinished.length === 0
       ? {}
-      : { spent: open.some(({ search }) => search.isFull) ? 'memory' : 'steps' }),
-    steps: searched.reduce((sum, { search }) => sum + search.steps, 0),
-    partitions: searched.map(({ key, operations: own, search }) => {
+      : { spent: unfinished.some(({ search }) => search.isOutOfMemory) ? 'memory' : 'steps' }),
+    steps: searches.reduce((sum, { search }) => sum + search.steps, 0),
+    partitions: searches.map(({ key, operations: keyOperations, search }) => {
       const { steps, furthest, states, progress } = search;
       return {
         ...(key === undefined ? {} : { key }),
-        operations: own.length,
+        operations: keyOperations.length,
         verdict: verdictByProgress[progress],
         steps,
         // Computed on demand, because the order of a long history is large.
         get linearization() {
-          return placements(own, furthest, states);
+          return placements(keyOperations, furthest, states);
         },
       };
     }),
@@ -143,9 +145,9 @@ function tooLargeResult<State>(
     exercised: true,
     spent: 'memory',
     steps: 0,
-    partitions: parts.map(({ key, operations: own }) => ({
+    partitions: parts.map(({ key, operations: keyOperations }) => ({
       ...(key === undefined ? {} : { key }),
-      operations: own.length,
+      operations: keyOperations.length,
       verdict: 'unknown',
       steps: 0,
       linearization: [],
@@ -163,15 +165,15 @@ const firstRoundSteps = 1000;
  */
 function searchRoundRobin<State>(searches: readonly Search<State>[], maxSteps: number): void {
   let left = maxSteps;
-  let open = searches.filter(({ progress }) => progress === 'open');
-  for (let round = firstRoundSteps; open.length > 0 && left > 0; round *= 2) {
-    for (const search of open) {
+  let unfinished = searches.filter(({ progress }) => progress === 'open');
+  for (let round = firstRoundSteps; unfinished.length > 0 && left > 0; round *= 2) {
+    for (const search of unfinished) {
       const before = search.steps;
       if (search.run(Math.min(round, left)) === 'illegal') return;
       left -= search.steps - before;
-      if (left <= 0 || search.isFull) return;
+      if (left <= 0 || search.isOutOfMemory) return;
     }
-    open = open.filter(({ progress }) => progress === 'open');
+    unfinished = unfinished.filter(({ progress }) => progress === 'open');
   }
 }
 
@@ -200,11 +202,11 @@ function partitionsOf<State>(
 function assertOperation<State>(
   operation: Operation,
   model: Model<State>,
-  where: () => string,
+  describeLocation: () => string,
 ): void {
   const { invoked, returned } = operation;
   const reject = (sentence: string): never => {
-    throw new UserError(`${where()}, ${describeOperation(operation)}: ${sentence}`);
+    throw new UserError(`${describeLocation()}, ${describeOperation(operation)}: ${sentence}`);
   };
   if (!Number.isFinite(invoked)) reject(`invoked is ${invoked}; it must be a number`);
   if (returned !== undefined && !Number.isFinite(returned))

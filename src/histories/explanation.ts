@@ -47,9 +47,9 @@ export function placements<State>(
   furthest: LongestOrder,
   states: StateTable<State>,
 ): readonly Placement[] {
-  return furthest.order.map((index, place) => ({
+  return furthest.order.map((index, position) => ({
     operation: operations[index] as Operation,
-    state: toPlainData(states.state(furthest.states[place] as number)),
+    state: toPlainData(states.state(furthest.states[position] as number)),
   }));
 }
 
@@ -66,7 +66,7 @@ export function explain<State>(
   const linearization = placements(operations, furthest, states);
   const blocked = operations[index as number] as Operation;
   const end = blocked.returned as number;
-  const placed = new Set(order);
+  const linearized = new Set(order);
   const called = operations.filter(({ invoked }) => invoked <= end);
   const state = linearization.at(-1)?.state ?? toPlainData(model.init);
   const describe = (operation: Operation): string =>
@@ -77,7 +77,7 @@ export function explain<State>(
     state,
     blocked,
     open: operations.filter(
-      (one, other) => one.invoked <= end && other !== index && !placed.has(other),
+      (one, other) => one.invoked <= end && other !== index && !linearized.has(other),
     ),
     prefix: called.length,
     sentence: explanationSentence(describe(blocked), blocked, called, linearization, state),
@@ -85,17 +85,17 @@ export function explain<State>(
 }
 
 function explanationSentence(
-  words: string,
+  description: string,
   { process }: Operation,
   called: readonly Operation[],
   linearization: readonly Placement[],
   state: PlainData,
 ): string {
   const text = formatValue(state);
-  const held = text.length > 60 ? `...${text.slice(-57)}` : text;
+  const stateText = text.length > 60 ? `...${text.slice(-57)}` : text;
   return (
-    `${words} of process ${process} cannot be linearized: the longest valid order has ${linearization.length} of ` +
-    `the ${called.length} operations invoked before that response, and the state after it is ${held}`
+    `${description} of process ${process} cannot be linearized: the longest valid order has ${linearization.length} of ` +
+    `the ${called.length} operations invoked before that response, and the state after it is ${stateText}`
   );
 }
 

@@ -23,13 +23,13 @@ export function seenDespiteFailure<State>(
   { key, blocked }: Explanation,
 ): FailedOperation | undefined {
   const end = blocked.returned as number;
-  const isOfKey = (one: Operation): boolean =>
+  const isRelevant = (one: Operation): boolean =>
     one.invoked <= end && (model.key === undefined || isSame(model.key(one), key));
   const candidates = failed.filter(
-    ({ operation }) => model.refuse?.(operation) === undefined && isOfKey(operation),
+    ({ operation }) => model.refuse?.(operation) === undefined && isRelevant(operation),
   );
   if (candidates.length === 0) return undefined;
-  const before = operations.filter(isOfKey).map((one) => historyUpTo(one, end));
+  const before = operations.filter(isRelevant).map((one) => historyUpTo(one, end));
   let left = maxSteps;
   const explains = (subset: readonly FailedOperation[]): boolean => {
     const all = [...before, ...subset.map(({ operation }) => operation)];

@@ -67,7 +67,7 @@ export function linearizable<V = View, State = PlainData>(
 ): Linearizable<V> {
   const { model, operation: _, answer: __, clients: ___, maxSteps, ...common } = options;
   assertModel(model, `the model of property "${name}"`);
-  const known = new WeakMap<ClientHistory, HistoryJudgement>();
+  const cache = new WeakMap<ClientHistory, HistoryJudgement>();
   const checkClientHistory = (history: ClientHistory): HistoryJudgement => {
     if (!hasResponses(history)) return { verdict: 'holds' };
     const operations = observedOperations(history, options);
@@ -86,12 +86,12 @@ export function linearizable<V = View, State = PlainData>(
     name,
     // There are far fewer distinct histories than states, so the result is cached per history.
     judge: ({ history }) => {
-      let judgement = known.get(history);
-      if (judgement === undefined) {
-        judgement = checkClientHistory(history);
-        known.set(history, judgement);
+      let result = cache.get(history);
+      if (result === undefined) {
+        result = checkClientHistory(history);
+        cache.set(history, result);
       }
-      return judgement;
+      return result;
     },
   };
 }
@@ -107,7 +107,7 @@ export function observedOperations<V, State>(
 }
 
 function operationOf<V, State>(
-  { process, call: data, invoked, returned, answer: answered }: TimedCall,
+  { process, call: data, invoked, returned, answer: response }: TimedCall,
   {
     operation = parseOperation,
     answer = parseResponse,
@@ -115,10 +115,10 @@ function operationOf<V, State>(
 ): readonly Operation[] {
   const call = { ...operation(data, process), process, invoked };
   if (returned === undefined) return [call];
-  const known = answer(answered, call);
-  if (known === 'failed') return [];
-  if (known === 'unknown') return [call];
-  const { output } = known;
+  const parsed = answer(response, call);
+  if (parsed === 'failed') return [];
+  if (parsed === 'unknown') return [call];
+  const { output } = parsed;
   return [{ ...call, ...(output === undefined ? {} : { output }), returned }];
 }
 
@@ -130,11 +130,11 @@ function parseOperation(data: unknown, process: Address): Omit<Call, 'output'> {
     throw new UserError(
       `${process} marks \`invoked\` with ${canonical(data)}, which names no operation; give it { type: 'write', value: 1 }, or the property an \`operation\` that reads it`,
     );
-  const given = input ?? value;
+  const argument = input ?? value;
   return {
     f: name === name.toUpperCase() ? name.toLowerCase() : name,
     ...(key === undefined ? {} : { key }),
-    ...(given === undefined ? {} : { input: given }),
+    ...(argument === undefined ? {} : { input: argument }),
   };
 }
 
@@ -142,12 +142,12 @@ function parseResponse(data: unknown): ParsedResponse {
   if (data === undefined) return {};
   if (typeof data !== 'object' || data === null || Array.isArray(data))
     return { output: data as PlainData };
-  const answer = data as Readonly<Record<string, PlainData>>;
-  if (answer.failed === true) return 'failed';
-  if (answer.unknown === true) return 'unknown';
+  const response = data as Readonly<Record<string, PlainData>>;
+  if (response.failed === true) return 'failed';
+  if (response.unknown === true) return 'unknown';
   for (const field of ['output', 'result', 'value'])
-    if (Object.hasOwn(answer, field)) return { output: answer[field] };
-  return { output: answer };
+    if (Object.hasOwn(response, field)) return { output: response[field] };
+  return { output: response };
 }
 
 function formatExplanation<State>(
@@ -155,17 +155,17 @@ function formatExplanation<State>(
   model: Model<State>,
 ): HistoryExplanation {
   const { sentence, linearization, blocked, open } = explanation;
-  const described = (operation: Operation) => ({
+  const describe = (operation: Operation) => ({
     process: String(operation.process),
     operation: model.describe?.(operation) ?? describeOperation(operation),
   });
   return {
     sentence,
     order: linearization.map(({ operation, state }) => ({
-      ...described(operation),
+      ...describe(operation),
       leaves: state,
     })),
-    blocked: described(blocked),
-    open: open.map(described),
+    blocked: describe(blocked),
+    open: open.map(describe),
   };
 }

@@ -58,10 +58,10 @@ export interface Outlook<State> {
 export type AnyModel = Model<unknown>;
 
 /** Throws a {@link UserError} if the value that a module exports is not a model. */
-export function assertModel(value: unknown, what: string): asserts value is AnyModel {
+export function assertModel(value: unknown, label: string): asserts value is AnyModel {
   const reject = (sentence: string): never => {
     throw new UserError(
-      `${what} ${sentence}; a model is { name, init, step(state, operation) { return [next] } }`,
+      `${label} ${sentence}; a model is { name, init, step(state, operation) { return [next] } }`,
     );
   };
   if (typeof value !== 'object' || value === null) return reject('is not an object');
@@ -69,14 +69,14 @@ export function assertModel(value: unknown, what: string): asserts value is AnyM
   if (typeof name !== 'string' || name === '') reject('has no name');
   if (!('init' in value)) reject('has no init');
   if (typeof step !== 'function') reject('has no `step` function');
-  for (const optional of ['key', 'outlook', 'stateKey', 'describe', 'refuse'] as const) {
-    const given = (value as Partial<AnyModel>)[optional];
-    if (given !== undefined && typeof given !== 'function')
-      reject(`has a ${optional} that is not a function`);
+  for (const method of ['key', 'outlook', 'stateKey', 'describe', 'refuse'] as const) {
+    const member = (value as Partial<AnyModel>)[method];
+    if (member !== undefined && typeof member !== 'function')
+      reject(`has a ${method} that is not a function`);
   }
 }
 
 /** The error message for an operation whose name the model does not know. */
-export function validateName(f: string, known: readonly string[]): string | undefined {
-  return known.includes(f) ? undefined : `has no operation "${f}"${suggestion(f, known)}`;
+export function validateName(f: string, validNames: readonly string[]): string | undefined {
+  return validNames.includes(f) ? undefined : `has no operation "${f}"${suggestion(f, validNames)}`;
 }

@@ -49,8 +49,8 @@ export function isPending(operation: Operation): boolean {
  */
 export function describeOperation(operation: Operation): string {
   const { f, key, input, output } = operation;
-  const given = [key, input].filter((value) => value !== undefined && value !== null);
-  const call = `${f}(${given.map(abbreviate).join(', ')})`;
+  const args = [key, input].filter((value) => value !== undefined && value !== null);
+  const call = `${f}(${args.map(abbreviate).join(', ')})`;
   if (isPending(operation)) return `${call} -> ?`;
   const hasOutput = output !== undefined && canonical(output) !== canonical(input);
   return hasOutput || output === null ? `${call} -> ${abbreviate(output)}` : call;

@@ -25,16 +25,16 @@ export function quotedNumber<State>(
   model: Model<State>,
 ): QuotedNumber | undefined {
   const quoted = new Map<number, Operation>();
-  const plain = new Map<number, Operation>();
+  const unquoted = new Map<number, Operation>();
   for (const operation of operations)
     for (const value of [operation.key, operation.input, operation.output])
       for (const one of scalarsOf(value)) {
         const number = parseQuotedNumber(one);
-        const found = typeof one === 'string' ? quoted : plain;
+        const found = typeof one === 'string' ? quoted : unquoted;
         if (number !== undefined && !found.has(number)) found.set(number, operation);
       }
   for (const [number, first] of quoted) {
-    const other = plain.get(number);
+    const other = unquoted.get(number);
     if (other === undefined) continue;
     return holdsUnquoted(operations, model) ? { number, quoted: first, plain: other } : undefined;
   }

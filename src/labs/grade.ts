@@ -119,8 +119,8 @@ function missingRule(name: string, exported: Rules, source: string): string {
   const fix = `write \`export function ${name}(...) { ... }\``;
   if (exported[name] !== undefined)
     return `${source} exports a ${name} that is not a function; ${fix}`;
-  const near = closestName(name, Object.keys(exported));
-  return near === undefined
+  const closest = closestName(name, Object.keys(exported));
+  return closest === undefined
     ? `${source} does not export ${name}; ${fix}`
-    : `${source} does not export ${name}, but ${near}; rename it to ${name}`;
+    : `${source} does not export ${name}, but ${closest}; rename it to ${name}`;
 }

@@ -58,9 +58,9 @@ export interface ModelCheck {
 export const traceWidth = 74;
 
 /** Creates a test that model-checks the system, and passes if the properties hold in every execution. */
-export function modelCheck(given: unknown, options: ModelCheck): LabTest {
+export function modelCheck(untypedSystem: unknown, options: ModelCheck): LabTest {
   const { parameters = {}, scope, explain } = options;
-  const anySystem = given as AnySystem;
+  const anySystem = untypedSystem as AnySystem;
   const properties = options.properties.map((name) => {
     const property = anySystem.properties.find((one) => one.name === name);
     if (property === undefined) throw new Error(`${anySystem.name} has no property "${name}"`);
@@ -95,14 +95,14 @@ export function modelCheck(given: unknown, options: ModelCheck): LabTest {
 }
 
 /**
- * Calls a rule directly, for cluster sizes that take too long to model-check. `objection` returns what is wrong with
+ * Calls a rule directly, for cluster sizes that take too long to model-check. `findError` returns what is wrong with
  * the rule's result for one case.
  */
-export function forAll<T>(cases: readonly T[], objection: (one: T) => string | false): LabTest {
+export function forAll<T>(cases: readonly T[], findError: (one: T) => string | false): LabTest {
   return {
     run() {
       for (const one of cases) {
-        const reason = objection(one);
+        const reason = findError(one);
         if (reason !== false) return { reason };
       }
       return undefined;

@@ -74,13 +74,13 @@ function participantWhere(
   { restartParticipant }: Rules,
   isCase: (last: ParticipantRecord | undefined) => boolean,
 ): Variation {
-  const recover: Recover = (given, original) => {
-    const records = (given as readonly { readonly record: ParticipantRecord }[]).map(
+  const recover: Recover = (log, original) => {
+    const records = (log as readonly { readonly record: ParticipantRecord }[]).map(
       ({ record }) => record,
     );
-    if (!isCase(records.at(-1))) return original(given);
+    if (!isCase(records.at(-1))) return original(log);
     return {
-      ...(original(given) as object),
+      ...(original(log) as object),
       recovered: recoveredStates[restartParticipant(records)],
     };
   };
@@ -91,10 +91,10 @@ function coordinatorWhere(
   { restartCoordinator }: Rules,
   isCase: (records: readonly CoordinatorRecord[]) => boolean,
 ): Variation {
-  const recover: Recover = (given, original) => {
-    const records = given as readonly CoordinatorRecord[];
-    if (!isCase(records)) return original(given);
-    const input = original(given) as { readonly participants: readonly string[] };
+  const recover: Recover = (log, original) => {
+    const records = log as readonly CoordinatorRecord[];
+    if (!isCase(records)) return original(log);
+    const input = original(log) as { readonly participants: readonly string[] };
     // The rule gets copies, since it may sort or pop them.
     const { decision, notify, tell } = restartCoordinator(structuredClone(records), [
       ...input.participants,

@@ -104,9 +104,9 @@ export class SeriesStore implements SeriesSource {
       series = { labels: withoutEmptyLabels(labels), timesMs: [], values: [] };
       this.#byKey.set(key, series);
       const name = labels[metricName] ?? '';
-      const named = this.#byName.get(name);
-      if (named === undefined) this.#byName.set(name, [series]);
-      else named.push(series);
+      const sameName = this.#byName.get(name);
+      if (sameName === undefined) this.#byName.set(name, [series]);
+      else sameName.push(series);
     }
     return series;
   }
@@ -129,8 +129,8 @@ export function withoutEmptyLabels(labels: Labels): Labels {
 /** Formats a label set in Prometheus notation: `http_requests_total{code="200", job="shop"}`. */
 export function describeLabels(labels: Labels): string {
   const { [metricName]: name = '', ...others } = labels;
-  const inside = Object.keys(others)
+  const labelPairs = Object.keys(others)
     .sort()
     .map((label) => `${label}=${JSON.stringify(others[label])}`);
-  return inside.length === 0 && name !== '' ? name : `${name}{${inside.join(', ')}}`;
+  return labelPairs.length === 0 && name !== '' ? name : `${name}{${labelPairs.join(', ')}}`;
 }

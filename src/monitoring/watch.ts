@@ -64,11 +64,11 @@ export function watchRun(
     series,
     watch,
   );
-  const done = run(system, { ...options, listener: combineListeners(scraper, options.listener) });
-  const endMs = options.horizonMs ?? done.virtualMs;
+  const result = run(system, { ...options, listener: combineListeners(scraper, options.listener) });
+  const endMs = options.horizonMs ?? result.virtualMs;
   scraper.scrapeUntil(endMs * 1000 + 1);
   const everyMs = watch.evaluateEveryMs ?? watch.everyMs ?? 15_000;
-  return { run: done, series, ...watchSeries(series, rules, everyMs, endMs, watch) };
+  return { run: result, series, ...watchSeries(series, rules, everyMs, endMs, watch) };
 }
 
 function combineListeners(one: RunListener, other: RunListener | undefined): RunListener {
@@ -99,8 +99,10 @@ export function watchSeries(
 ): Pick<WatchedRun, 'alerts' | 'mistakes'> {
   validateWatchOptions('watchSeries', options);
   const evaluator = new RuleEvaluator(rules, series, { stepMs: everyMs, ...options });
-  const places = new Map(rules.flatMap((group) => group.rules).map((rule, index) => [rule, index]));
-  const open = new Map<string, AlertPeriod>();
+  const ruleIndexes = new Map(
+    rules.flatMap((group) => group.rules).map((rule, index) => [rule, index]),
+  );
+  const openPeriods = new Map<string, AlertPeriod>();
   const ended: AlertPeriod[] = [];
   const errors = new Map<Rule, RuleError>();
   const schedule = new Map<number, RuleGroup[]>();
@@ -111,28 +113,36 @@ export function watchSeries(
     for (const group of groups) {
       evaluator.evaluateGroup(group, atMs);
       for (const rule of group.rules) {
-        const why = evaluator.mistakeOf(rule);
-        if (why !== undefined)
-          errors.set(rule, { ...(errors.get(rule) ?? { rule, why, fromMs: atMs }), untilMs: atMs });
+        const errorMessage = evaluator.mistakeOf(rule);
+        if (errorMessage !== undefined)
+          errors.set(rule, {
+            ...(errors.get(rule) ?? { rule, why: errorMessage, fromMs: atMs }),
+            untilMs: atMs,
+          });
       }
     }
     const now = new Set<string>();
     for (const current of evaluator.alerts()) {
       // The key includes the rule's position, since two rules can have alerts with the same name and labels.
-      const key = `${places.get(current.rule)} ${labelsKey(current.labels)}`;
+      const key = `${ruleIndexes.get(current.rule)} ${labelsKey(current.labels)}`;
       now.add(key);
-      const before = open.get(key);
+      const before = openPeriods.get(key);
       const firingMs = before?.firingMs ?? (current.state === 'firing' ? atMs : undefined);
       const alert = before?.firingMs === undefined ? current : before.alert;
-      open.set(key, { alert, pendingMs: before?.pendingMs ?? atMs, firingMs, endMs: undefined });
+      openPeriods.set(key, {
+        alert,
+        pendingMs: before?.pendingMs ?? atMs,
+        firingMs,
+        endMs: undefined,
+      });
     }
-    for (const [key, period] of open)
+    for (const [key, period] of openPeriods)
       if (!now.has(key)) {
-        open.delete(key);
+        openPeriods.delete(key);
         ended.push({ ...period, endMs: atMs });
       }
   }
-  const alerts = [...ended, ...open.values()].sort((a, b) => a.pendingMs - b.pendingMs);
+  const alerts = [...ended, ...openPeriods.values()].sort((a, b) => a.pendingMs - b.pendingMs);
   return { alerts, mistakes: [...errors.values()] };
 }
 

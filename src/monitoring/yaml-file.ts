@@ -29,11 +29,11 @@ export function readYaml(text: string, file: string): readonly YamlNode[] {
     const [error] = document.errors;
     if (error !== undefined) {
       const { line, col } = lines.linePos(error.pos[0]);
-      const [what = ''] = error.message.split(/ at line |\n/);
+      const [summary = ''] = error.message.split(/ at line |\n/);
       const hint = /\{\{-?\s*(\.Values|\.Release|include|template|toYaml|if \.)/.test(text)
         ? '; render a Helm template with `helm template` first'
         : '';
-      throw new UserError(`${file} is not YAML: ${what}, at line ${line}, column ${col}${hint}`);
+      throw new UserError(`${file} is not YAML: ${summary}, at line ${line}, column ${col}${hint}`);
     }
     const source = {
       file,
@@ -89,16 +89,16 @@ export class YamlNode {
   entries(): ReadonlyMap<string, YamlNode> {
     if (this.isEmpty) return new Map();
     if (!isMap(this.#node)) this.reject(`${this.#name} is not a map`);
-    const own = new Map<string, YamlNode>();
+    const ownFields = new Map<string, YamlNode>();
     const merged: (readonly [string, YamlNode])[] = [];
     for (const { key, value } of this.#node.items) {
       const name = new YamlNode(key, 'a key', this.#source).text() ?? '';
       const field = new YamlNode(value, `\`${name}\``, this.#source);
-      if (name !== '<<') own.set(name, field);
+      if (name !== '<<') ownFields.set(name, field);
       else
         for (const map of field.isMap ? [field] : field.items()) merged.unshift(...map.entries());
     }
-    return new Map([...merged, ...own]);
+    return new Map([...merged, ...ownFields]);
   }
 
   get(name: string): YamlNode {
@@ -138,7 +138,7 @@ export class YamlNode {
     return typeof value === 'string' ? value : (source ?? String(value));
   }
 
-  texts(): readonly string[] {
+  strings(): readonly string[] {
     return this.items().map((item) => item.text() ?? '');
   }
 
@@ -156,11 +156,13 @@ export class YamlNode {
 
   durationMs(): number | undefined {
     const text = this.text();
-    return text === undefined ? undefined : this.located(() => parseDurationMs(text, this.#name));
+    return text === undefined
+      ? undefined
+      : this.withLocation(() => parseDurationMs(text, this.#name));
   }
 
   /** Adds the file and the line of this value to an error that `read` throws. */
-  located<T>(read: () => T): T {
+  withLocation<T>(read: () => T): T {
     try {
       return read();
     } catch (error) {

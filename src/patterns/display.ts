@@ -53,12 +53,12 @@ const maxWorkflows = 4;
 function orchestratorDisplay({ context }: LiveProcess): ProcessDisplay | null {
   const { flows, outcomes, older, isStandby } = context as OrchestratorContext;
   if (isStandby === true) return null;
-  const open = entriesOf(flows);
-  const lists = open.slice(0, maxWorkflows).map(([name, { held }]) => {
+  const openFlows = entriesOf(flows);
+  const lists = openFlows.slice(0, maxWorkflows).map(([name, { held }]) => {
     const cells = held.map(
-      ({ key, service: called, isTakenBack }): DisplayCell => ({
+      ({ key, service: calledService, isTakenBack }): DisplayCell => ({
         tag: key.slice(key.lastIndexOf(':') + 1),
-        text: `${called ?? 'timer'}${isTakenBack ? ' (cancelled)' : ''}`,
+        text: `${calledService ?? 'timer'}${isTakenBack ? ' (cancelled)' : ''}`,
         hue: isTakenBack ? 'slate' : 'blue',
         isPending: true,
       }),
@@ -66,8 +66,8 @@ function orchestratorDisplay({ context }: LiveProcess): ProcessDisplay | null {
     return [name, cells] as const;
   });
   return {
-    state: open.length > 0 ? 'running' : 'ready',
-    fields: { 'open workflows': open.length, finished: outcomes.size + older.size },
+    state: openFlows.length > 0 ? 'running' : 'ready',
+    fields: { 'open workflows': openFlows.length, finished: outcomes.size + older.size },
     lists: Object.fromEntries(lists),
   };
 }

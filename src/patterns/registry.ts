@@ -45,6 +45,6 @@ export function builtInSystem(name: string): AnySystem | AnyTransitionSystem {
   const all = builtInSystems();
   const system = all.find((candidate) => candidate.name === name);
   if (system !== undefined) return system;
-  const known = all.map((candidate) => candidate.name);
-  throw new UserError(`unknown system "${name}"${suggestion(name, known)}`);
+  const names = all.map((candidate) => candidate.name);
+  throw new UserError(`unknown system "${name}"${suggestion(name, names)}`);
 }

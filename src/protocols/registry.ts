@@ -68,6 +68,6 @@ export function builtInSystems(): readonly (AnySystem | AnyTransitionSystem)[] {
 export function builtInSystem(name: string): AnySystem | AnyTransitionSystem {
   const system = builtIns.find((candidate) => candidate.name === name);
   if (system !== undefined) return system;
-  const known = builtIns.map((candidate) => candidate.name);
-  throw new UserError(`unknown system "${name}"${suggestion(name, known)}`);
+  const names = builtIns.map((candidate) => candidate.name);
+  throw new UserError(`unknown system "${name}"${suggestion(name, names)}`);
 }

@@ -35,7 +35,7 @@ export class BusyNodes {
   }
 
   /** Call this first for each event. If a slow node was processing the event, the node becomes free. */
-  take(pending: PendingEvent): void {
+  beginEvent(pending: PendingEvent): void {
     this.#isProcessed = this.#endsProcessing(pending);
   }
 
@@ -54,7 +54,7 @@ export class BusyNodes {
     const { handlingMs } = this.#faults.at(node);
     if (handlingMs === 0 || this.#isProcessed) return false;
     const end = this.#timeline.now + toMicroseconds(handlingMs);
-    schedule.handling = this.#scheduler.again(schedule, pending, end);
+    schedule.handling = this.#scheduler.reschedule(schedule, pending, end);
     return true;
   }
 
@@ -72,7 +72,7 @@ export class BusyNodes {
    * Call this after each event. Releases the events that were deferred while the node was busy; they are deferred
    * again if it still is.
    */
-  free(): void {
+  releaseDeferred(): void {
     const schedule = this.#freed;
     this.#freed = undefined;
     if (schedule !== undefined && schedule.waiting.length > 0) this.#scheduler.release(schedule);

@@ -18,20 +18,20 @@ export interface ScheduledChoice {
 
 /** The scheduled choices of one node. A crash clears them. */
 export class ScheduledChoices {
-  readonly #awaited = new Map<Address, ScheduledChoice[]>();
+  readonly #scheduled = new Map<Address, ScheduledChoice[]>();
 
   has(choice: ScheduledChoice): boolean {
-    return this.#awaited.get(choice.process)?.includes(choice) === true;
+    return this.#scheduled.get(choice.process)?.includes(choice) === true;
   }
 
   /** Removes a choice that has fired or was cancelled. */
   remove(choice: ScheduledChoice): void {
-    const others = this.#awaited.get(choice.process)?.filter((other) => other !== choice) ?? [];
-    this.#awaited.set(choice.process, others);
+    const others = this.#scheduled.get(choice.process)?.filter((other) => other !== choice) ?? [];
+    this.#scheduled.set(choice.process, others);
   }
 
   clear(): void {
-    this.#awaited.clear();
+    this.#scheduled.clear();
   }
 
   /**
@@ -40,35 +40,42 @@ export class ScheduledChoices {
    */
   next(
     process: Address,
-    open: readonly Choice[],
+    enabled: readonly Choice[],
     streams: Streams,
   ): { readonly choice: ScheduledChoice; readonly after: Choice['after'] } | undefined {
-    if (open.length === 0) {
-      if (this.#awaited.size > 0) this.#awaited.delete(process);
+    if (enabled.length === 0) {
+      if (this.#scheduled.size > 0) this.#scheduled.delete(process);
       return undefined;
     }
-    const isOpen = (event: EventObject): boolean => open.some((choice) => choice.event === event);
-    const awaited = (this.#awaited.get(process) ?? []).filter(({ event }) => isOpen(event));
-    for (const one of awaited) if (!one.among.every(isOpen)) one.among = one.among.filter(isOpen);
-    const undrawn = open.filter(({ event }) => !awaited.some(({ among }) => among.includes(event)));
-    this.#awaited.set(process, awaited);
+    const isOpen = (event: EventObject): boolean =>
+      enabled.some((choice) => choice.event === event);
+    const scheduled = (this.#scheduled.get(process) ?? []).filter(({ event }) => isOpen(event));
+    for (const one of scheduled) if (!one.among.every(isOpen)) one.among = one.among.filter(isOpen);
+    const undrawn = enabled.filter(
+      ({ event }) => !scheduled.some(({ among }) => among.includes(event)),
+    );
+    this.#scheduled.set(process, scheduled);
     if (undrawn.length === 0) return undefined;
     const { event, after } = drawByWeight(process, undrawn, streams);
     const choice = { process, event, among: undrawn.map((one) => one.event) };
-    awaited.push(choice);
+    scheduled.push(choice);
     return { choice, after };
   }
 }
 
 /** A weighted random choice. A single choice consumes no random number. */
-export function drawByWeight(process: Address, open: readonly Choice[], streams: Streams): Choice {
-  const [first] = open;
+export function drawByWeight(
+  process: Address,
+  enabled: readonly Choice[],
+  streams: Streams,
+): Choice {
+  const [first] = enabled;
   if (first === undefined) throw new Error('invariant broken: there is no open choice');
-  if (open.length === 1) return first;
+  if (enabled.length === 1) return first;
   let total = 0;
-  for (const { weight = 1 } of open) total += weight;
+  for (const { weight = 1 } of enabled) total += weight;
   let left = streams.draw('choice', process) * total;
-  for (const choice of open) {
+  for (const choice of enabled) {
     left -= choice.weight ?? 1;
     if (left < 0) return choice;
   }

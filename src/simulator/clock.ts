@@ -7,7 +7,7 @@ export class NodeClock {
   /** The difference between a reading and the elapsed time. */
   offset = 0;
   #since = 0;
-  #settled = 0;
+  #elapsedBase = 0;
   #rate = 1;
 
   /** `time` returns the current virtual time. */
@@ -17,7 +17,7 @@ export class NodeClock {
 
   /** The elapsed time on this clock. */
   get elapsed(): number {
-    return Math.round(this.#settled + (this.#time() - this.#since) * this.#rate);
+    return Math.round(this.#elapsedBase + (this.#time() - this.#since) * this.#rate);
   }
 
   get reading(): number {
@@ -25,8 +25,8 @@ export class NodeClock {
   }
 
   /** The virtual time at which this clock reaches `elapsed`, or now if it already has. */
-  when(elapsed: number): number {
-    const left = Math.ceil((elapsed - this.#settled) / this.#rate);
+  virtualTimeOf(elapsed: number): number {
+    const left = Math.ceil((elapsed - this.#elapsedBase) / this.#rate);
     return Math.max(this.#time(), this.#since + left);
   }
 
@@ -35,8 +35,8 @@ export class NodeClock {
     this.#rate = rate;
   }
 
-  jump(by: number): void {
-    this.#settled = this.elapsed + by;
+  jump(deltaUs: number): void {
+    this.#elapsedBase = this.elapsed + deltaUs;
     this.#since = this.#time();
   }
 }

@@ -9,15 +9,15 @@ import type { State } from '../model/system/state.ts';
 import type { View } from '../model/system/view.ts';
 
 /**
- * Whether the state is a deadlock: under any timing, only faults and repairs are enabled. If `isAsked` is false,
+ * Whether the state is a deadlock: under any timing, only faults and repairs are enabled. If `countsInvocations` is false,
  * starting a new client operation does not count as progress.
  */
-export function isDeadEnd(instance: Instance, state: State, isAsked = true): boolean {
+export function isDeadEnd(instance: Instance, state: State, countsInvocations = true): boolean {
   const scope = fullScope({}, {}, instance.network);
   const moves = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
   return moves.every((one) => {
     const kind = kindOf(one);
-    return categoryOf(kind) !== 'step' || (kind === 'invoke' && !isAsked);
+    return categoryOf(kind) !== 'step' || (kind === 'invoke' && !countsInvocations);
   });
 }
 
@@ -43,19 +43,19 @@ export function livenessProperties(instance: Instance): readonly TemporalPropert
 }
 
 /**
- * Whether the goal is still pending after this state, so that a run that ends here violates the property. `wasOpen`
+ * Whether the goal is still pending after this state, so that a run that ends here violates the property. `wasPending`
  * is the result for the previous state, and undefined for the initial one.
  */
 export function isGoalPending(
   property: TemporalProperty,
-  wasOpen: boolean | undefined,
+  wasPending: boolean | undefined,
   view: View,
 ): boolean {
   switch (property.kind) {
     case 'eventually':
-      return wasOpen !== false && !property.goal(view);
+      return wasPending !== false && !property.goal(view);
     case 'leadsTo':
-      return (wasOpen === true || property.from(view)) && !property.to(view);
+      return (wasPending === true || property.from(view)) && !property.to(view);
     default:
       return !property.goal(view);
   }

@@ -80,7 +80,7 @@ export class Deliveries {
     );
     if (!isHandled) return this.#drop(envelope, 'down');
     recorder.delivered(envelope, duplicate);
-    if (duplicate) scheduler.travel(envelope);
+    if (duplicate) scheduler.scheduleDelivery(envelope);
   }
 
   /**

@@ -106,10 +106,10 @@ export class EventHandlers {
         const { process, event } = pending.choice;
         choices.remove(pending.choice);
         const running = findProcess(execution.node(node), process);
-        const open = running === undefined ? [] : enabledChoices(definition, running);
-        if (open.some((one) => one.event === event))
+        const enabled = running === undefined ? [] : enabledChoices(definition, running);
+        if (enabled.some((one) => one.event === event))
           execution.act(node, { type: 'choose', process, event });
-        else this.#scheduler.offer(node, schedule, execution.node(node));
+        else this.#scheduler.scheduleChoices(node, schedule, execution.node(node));
         return;
       }
       case 'operation': {
@@ -119,15 +119,15 @@ export class EventHandlers {
         return this.#invoke(pending.node, pending.position);
       }
       case 'ask': {
-        const place = this.#driver?.happen(pending);
-        if (place !== undefined) this.#offer(place.node);
+        const client = this.#driver?.handleEvent(pending);
+        if (client !== undefined) this.#offer(client.node);
         return;
       }
       case 'fault': {
         const view = () => viewOf(this.#instance, execution.state);
-        for (const action of this.#injector.happen(pending, view)) this.#execute(action);
+        for (const action of this.#injector.handle(pending, view)) this.#execute(action);
         execution.disturbedAt = this.#timeline.now;
-        for (const index of execution.schedules.keys()) execution.noteUp(index);
+        for (const index of execution.schedules.keys()) execution.recordStatus(index);
         return;
       }
     }
@@ -155,7 +155,7 @@ export class EventHandlers {
       case 'release':
         return this.#deliveries.release();
       case 'repace':
-        return this.#scheduler.repace(this.#scheduleOf(action.node), action.factor);
+        return this.#scheduler.rescaleWrite(this.#scheduleOf(action.node), action.factor);
       case 'setClock':
         return this.#scheduler.setClock(this.#scheduleOf(action.node), action.set);
       case 'forgetCrashes':
@@ -166,10 +166,10 @@ export class EventHandlers {
   /** The result of the forced write that is completing. */
   #writeResult(id: string): WriteResult['type'] {
     const { failedWrite, lostForce } = this.#faults.node(id);
-    const strikes = (fault: string, probability: number): boolean =>
+    const occurs = (fault: string, probability: number): boolean =>
       probability > 0 && (probability >= 1 || this.#streams.draw(fault, id) < probability);
-    if (strikes('failed write', failedWrite)) return 'failWrite';
-    return strikes('lost force', lostForce) ? 'loseForce' : 'durable';
+    if (occurs('failed write', failedWrite)) return 'failWrite';
+    return occurs('lost force', lostForce) ? 'loseForce' : 'durable';
   }
 
   /**
@@ -179,7 +179,7 @@ export class EventHandlers {
   #offer(index: number): void {
     const node = this.#execution.node(index);
     if (node.up && !isNodeBlocked(node))
-      this.#scheduler.offer(index, this.#execution.scheduleOf(index), node);
+      this.#scheduler.scheduleChoices(index, this.#execution.scheduleOf(index), node);
   }
 
   /** Starts the next operation of a client. */
@@ -204,10 +204,10 @@ export class EventHandlers {
       execution.act(node, decision);
       return;
     }
-    this.#recorder.starting(begun.asking.isRetry ? undefined : address);
+    this.#recorder.starting(begun.queued.isRetry ? undefined : address);
     const isStarted = execution.act(node, decision);
     this.#recorder.starting(undefined);
-    driver.begun(address, begun, isStarted);
+    driver.finishStart(address, begun, isStarted);
   }
 
   #scheduleOf(id: string): NodeSchedule {

@@ -65,7 +65,7 @@ export class Execution {
   /** The event types that count as progress, by process address. */
   readonly #progress: ReadonlyMap<string, readonly string[]>;
   /** The number of consecutive immediate choices in the current step. */
-  #inARow = 0;
+  #immediateCount = 0;
 
   constructor({ instance, first, nodes }: PreparedSystem, parts: ExecutionParts) {
     this.#instance = instance;
@@ -137,8 +137,8 @@ export class Execution {
     const step = apply(this.#instance, this.state, timed);
     const due = schedule.crashes.length === 0 ? undefined : this.#dueCrash(node, timed, step);
     if (due !== undefined) return this.#actAndCrash(node, timed, step, due);
-    this.follow(node, this.#commit(timed, step).effects);
-    if (!this.node(node).up && isWriteResult(decision)) this.#stoppedByDisk(node);
+    this.scheduleEffects(node, this.#commit(timed, step).effects);
+    if (!this.node(node).up && isWriteResult(decision)) this.#stopOnDiskFailure(node);
     return true;
   }
 
@@ -147,26 +147,26 @@ export class Execution {
     const { position, fault } = due;
     if (position.when === 'within') {
       const { effects } = this.apply(mergeFields(decision, { crashAfter: position.crashAfter }));
-      this.follow(node, effects);
+      this.scheduleEffects(node, effects);
       this.#crashed(node, fault);
       return true;
     }
-    const happens = position.when === 'afterStep';
-    if (happens) this.follow(node, this.#commit(decision, step).effects);
+    const isStepApplied = position.when === 'afterStep';
+    if (isStepApplied) this.scheduleEffects(node, this.#commit(decision, step).effects);
     // A failed write in this step may already have stopped the node.
     if (this.node(node).up) this.crash(fault);
     else this.#crashed(node, fault);
-    return happens;
+    return isStepApplied;
   }
 
   /** Schedules the events that result from a node's step. */
-  follow(node: number, effects: readonly Executed[]): void {
+  scheduleEffects(node: number, effects: readonly Executed[]): void {
     const { driver, injector, scheduler, recorder, timeline } = this.#parts;
     const schedule = this.scheduleOf(node);
     for (const effect of effects) {
       if (effect.type === 'mark') {
-        driver?.marked(effect.name, effect.data);
-        injector.marked(effect.name);
+        driver?.onMark(effect.name, effect.data);
+        injector.onMark(effect.name);
       }
       recorder.effect(effect, node, timeline.now);
     }
@@ -176,11 +176,11 @@ export class Execution {
     scheduler.write(node, schedule, state);
     if (isNodeBlocked(state)) return;
     if (schedule.hasImmediate && immediateChoices(schedule.definition, state).length > 0) {
-      this.#chooseAtOnce(node, state);
+      this.#chooseImmediate(node, state);
       return;
     }
     if (schedule.waiting.length > 0) scheduler.release(schedule);
-    scheduler.offer(node, schedule, state);
+    scheduler.scheduleChoices(node, schedule, state);
   }
 
   crash(fault: CrashFault): void {
@@ -203,7 +203,7 @@ export class Execution {
   }
 
   /** Records whether a node is up: neither down nor paused. */
-  noteUp(index: number): void {
+  recordStatus(index: number): void {
     const isUp = this.node(index).up && !this.isPaused(this.scheduleOf(index));
     this.#parts.recorder.isUp(index, isUp, this.#parts.timeline.now);
   }
@@ -211,14 +211,14 @@ export class Execution {
   /** Finds the first planned crash whose crash point lies in this step, if any. */
   #dueCrash(node: number, decision: ActingDecision, step: Step): DueCrash | undefined {
     const schedule = this.scheduleOf(node);
-    const tried = (crashAfter: number | undefined) =>
+    const dryRun = (crashAfter: number | undefined) =>
       crashAfter === undefined
         ? step
         : apply(this.#instance, this.state, mergeFields(decision, { crashAfter }));
-    const { due, left } = firstCrashIn(schedule.crashes, tried, {
+    const { due, left } = firstCrashIn(schedule.crashes, dryRun, {
       received: decision.type === 'deliver' ? decision.message.type : undefined,
       isDecision: decision.type !== 'restart',
-      isImmediate: this.#inARow > 0,
+      isImmediate: this.#immediateCount > 0,
       writesInProgress: this.node(node).disk.writes.length,
     });
     schedule.crashes = left;
@@ -226,17 +226,17 @@ export class Execution {
   }
 
   /** Takes one immediate choice, drawn by weight, of the first process that has any enabled. */
-  #chooseAtOnce(node: number, { running }: NodeState): void {
+  #chooseImmediate(node: number, { running }: NodeState): void {
     const { definition } = this.scheduleOf(node);
     for (const one of running) {
       const { address: process } = one;
-      const open = enabledChoices(definition, one).filter(({ immediate }) => immediate === true);
-      if (open.length === 0) continue;
-      const { event } = drawByWeight(process, open, this.#parts.streams);
+      const enabled = enabledChoices(definition, one).filter(({ immediate }) => immediate === true);
+      if (enabled.length === 0) continue;
+      const { event } = drawByWeight(process, enabled, this.#parts.streams);
       const choice: ActingDecision = { type: 'choose', process, event };
-      validateChoiceCount(++this.#inARow, choice);
+      validateChoiceCount(++this.#immediateCount, choice);
       this.act(node, choice);
-      this.#inARow--;
+      this.#immediateCount--;
       return;
     }
   }
@@ -269,7 +269,7 @@ export class Execution {
   }
 
   /** A failed write has stopped the node. It restarts when its disk works again. */
-  #stoppedByDisk(node: number): void {
+  #stopOnDiskFailure(node: number): void {
     const schedule = this.scheduleOf(node);
     this.#clear(node);
     schedule.tail = undefined;
@@ -285,7 +285,7 @@ export class Execution {
     const handling = clearAfterCrash(schedule);
     if (handling !== undefined) this.abandoned.add(handling);
     faults.endWithProcesses(schedule.definition.id);
-    this.noteUp(node);
+    this.recordStatus(node);
     scheduler.release(schedule);
   }
 }

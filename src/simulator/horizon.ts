@@ -90,8 +90,8 @@ function lastStartOf(fault: Fault): readonly PlannedEvent[] {
   if (fault.fault === 'crash' && fault.point !== undefined) return [];
   const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
   const atMs = (fault.atMs ?? 0) + everyMs * (times - 1);
-  const where = 'node' in fault ? ` of ${fault.node}` : '';
-  return [{ what: `the fault "${fault.fault}"${where} at ${atMs} ms`, atMs }];
+  const nodeSuffix = 'node' in fault ? ` of ${fault.node}` : '';
+  return [{ what: `the fault "${fault.fault}"${nodeSuffix} at ${atMs} ms`, atMs }];
 }
 
 /**

@@ -72,7 +72,7 @@ export class InteractiveSimulation {
     const { settings, seed, from } = options;
     this.#options = options;
     this.#interventions = interventions;
-    const initial = prepare(withOwnOperations(options.instance));
+    const initial = prepare(withCopiedOperations(options.instance));
     this.#timeline.now = from?.atUs ?? 0;
     this.#simulation = new Simulation(
       from === undefined
@@ -185,7 +185,7 @@ export class InteractiveSimulation {
 }
 
 /** The instance with copies of its lists of operations, which additional requests extend. */
-function withOwnOperations(instance: Instance): Instance {
+function withCopiedOperations(instance: Instance): Instance {
   const operations = [...declaredOperations(instance)].flatMap(([process, list]) =>
     list.map((operation) => ({ process, operation })),
   );

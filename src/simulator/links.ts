@@ -65,52 +65,55 @@ export class Links {
     if (link.msPerByte > 0) {
       while (link.leaving[0] !== undefined && link.leaving[0] <= now) link.leaving.shift();
       if (link.leaving.length >= link.capacity && mayBeLost(network, envelope))
-        return { at: this.#inOrder(envelope, link, now), overflows: true };
+        return { at: this.#orderedArrival(envelope, link, now), overflows: true };
     }
-    const leaves = link.msPerByte > 0 ? this.#leaves(envelope, link, now) : now;
+    const departure = link.msPerByte > 0 ? this.#departureTime(envelope, link, now) : now;
     let latency = sample(link.latency, link.draw);
     if (faults !== undefined) {
       for (const delay of faults.delays)
         latency += this.#streams.duration('delay', link.name, delay);
-      for (const fault of faults.packetLosses) latency += this.#resending(fault, link);
+      for (const fault of faults.packetLosses) latency += this.#retransmissionDelay(fault, link);
     }
-    return { at: this.#inOrder(envelope, link, leaves + latency), overflows: false };
+    return { at: this.#orderedArrival(envelope, link, departure + latency), overflows: false };
   }
 
   /**
    * The delay caused by packet loss. As in Linux TCP, the retransmission timeout starts at 200 ms by default and
    * doubles, for at most 15 retries (`tcp_retries2`).
    */
-  #resending({ probability, resendAfterMs = 200 }: PacketLossFault, { name }: Link): number {
-    let waited = 0;
+  #retransmissionDelay(
+    { probability, resendAfterMs = 200 }: PacketLossFault,
+    { name }: Link,
+  ): number {
+    let delay = 0;
     let wait = toMicroseconds(resendAfterMs);
     for (let sent = 0; sent < 15; sent++) {
       if (this.#streams.draw('packet loss', name) >= probability) break;
-      waited += wait;
+      delay += wait;
       wait *= 2;
     }
-    return waited;
+    return delay;
   }
 
-  #leaves({ message }: RoutedEnvelope, link: Link, now: number): number {
+  #departureTime({ message }: RoutedEnvelope, link: Link, now: number): number {
     const bytes = bytesOf(message, this.#settings);
-    const free = Math.max(now, link.leaving.at(-1) ?? 0);
-    const leaves = free + Math.round(bytes * link.msPerByte * 1000);
-    link.leaving.push(leaves);
-    return leaves;
+    const idleAt = Math.max(now, link.leaving.at(-1) ?? 0);
+    const departure = idleAt + Math.round(bytes * link.msPerByte * 1000);
+    link.leaving.push(departure);
+    return departure;
   }
 
   /** On an ordered network, no message overtakes an earlier one. */
-  #inOrder(envelope: RoutedEnvelope, link: Link, drawn: number): number {
+  #orderedArrival(envelope: RoutedEnvelope, link: Link, arrival: number): number {
     const { network, nodes } = this.#instance;
     if (isQueue(network)) {
       const queue = laneOf(network, envelope) * nodes.length + envelope.target;
-      const at = Math.max(drawn, this.#lastOfQueue.get(queue) ?? 0);
+      const at = Math.max(arrival, this.#lastOfQueue.get(queue) ?? 0);
       this.#lastOfQueue.set(queue, at);
       return at;
     }
-    if (!link.fifo) return drawn;
-    link.lastArrival = Math.max(drawn, link.lastArrival);
+    if (!link.fifo) return arrival;
+    link.lastArrival = Math.max(arrival, link.lastArrival);
     return link.lastArrival;
   }
 
@@ -168,8 +171,12 @@ function linkBetween(
   };
 }
 
-function matchesNode(named: LinkRule['from'], node: NodeId): boolean {
-  return named === undefined || named === node || (Array.isArray(named) && named.includes(node));
+function matchesNode(selector: LinkRule['from'], node: NodeId): boolean {
+  return (
+    selector === undefined ||
+    selector === node ||
+    (Array.isArray(selector) && selector.includes(node))
+  );
 }
 
 /**
@@ -184,8 +191,8 @@ export function validateLinks(instance: Instance, settings: RunSettings): void {
     for (const { id } of nodes) regionalDistribution(latency, id, id);
   }
   for (const [index, rule] of links.entries()) {
-    const reject = (what: string): never => {
-      throw new UserError(`link rule ${index + 1}: ${what}`);
+    const reject = (message: string): never => {
+      throw new UserError(`link rule ${index + 1}: ${message}`);
     };
     for (const key of Object.keys(rule))
       if (!ruleKeys.includes(key)) reject(`there is no "${key}"${suggestion(key, ruleKeys)}`);

@@ -7,7 +7,7 @@ export interface MergedVerdicts {
    * In declaration order, without the properties that no run evaluated. If some requested runs are missing, `holds`
    * becomes `unknown`.
    */
-  readonly verdicts: (isWhole?: boolean) => readonly PropertyVerdict[];
+  readonly verdicts: (isComplete?: boolean) => readonly PropertyVerdict[];
 }
 
 /** A property is violated if any run violates it. A `reachable` property holds if any run reaches it. */
@@ -21,22 +21,22 @@ export function mergeVerdicts(properties: readonly { readonly name: string }[]):
           merged.set(next.name, next);
           continue;
         }
-        const both = [before.verdict, next.verdict];
-        const wanted = next.kind === 'reachable' ? 'holds' : 'unknown';
-        const verdict = both.includes('violated')
+        const pair = [before.verdict, next.verdict];
+        const dominant = next.kind === 'reachable' ? 'holds' : 'unknown';
+        const verdict = pair.includes('violated')
           ? 'violated'
-          : both.includes(wanted)
-            ? wanted
+          : pair.includes(dominant)
+            ? dominant
             : next.verdict;
         const exercised = before.exercised || next.exercised;
         merged.set(next.name, { ...next, verdict, exercised });
       }
     },
-    verdicts: (isWhole = true) =>
+    verdicts: (isComplete = true) =>
       properties.flatMap(({ name }) => {
         const found = merged.get(name);
         if (found === undefined) return [];
-        const isOpen = !isWhole && found.verdict === 'holds' && found.kind !== 'reachable';
+        const isOpen = !isComplete && found.verdict === 'holds' && found.kind !== 'reachable';
         return [isOpen ? { ...found, verdict: 'unknown' } : found];
       }),
   };

@@ -84,13 +84,13 @@ function isNewlyStuck(file: RunFile, { replay, instance, last }: ReplayedPrefix)
   const { system } = instance;
   if (replay.ending?.outcome !== 'stuck' || replay.violated.length > 0) return false;
   if (recordedVerdictOf(file, system) === 'violated') return false;
-  const again = reproduce(system, file);
-  if (again !== undefined) return again.outcome !== 'stuck';
+  const rerun = reproduce(system, file);
+  if (rerun !== undefined) return rerun.outcome !== 'stuck';
   if (file.footer.result !== undefined) return true;
   // A file from version 0.1.0 does not record whether its run was stuck, but it shows whether there was time to settle.
   const disturbedAt = file.decisions.findLast(({ decision }) => isDisturbance(decision))?.atUs ?? 0;
-  const calmMs = ((file.decisions.at(-1)?.atUs ?? 0) - disturbedAt) / 1000;
-  return calmMs < quietMs(instance) && !isDeadEnd(instance, last, false);
+  const undisturbedMs = ((file.decisions.at(-1)?.atUs ?? 0) - disturbedAt) / 1000;
+  return undisturbedMs < quietMs(instance) && !isDeadEnd(instance, last, false);
 }
 
 export class DivergedRun extends UserError {
@@ -166,9 +166,9 @@ export function moduleChange(
   { named, module }: SystemSource,
 ): string | undefined {
   const [file, imports] = recorded.split('+');
-  const [fileNow, importsNow] = module?.split('+') ?? [];
-  if (file !== fileNow) return `${named} has changed`;
-  if (imports === undefined || imports === importsNow) return undefined;
+  const [currentFile, currentImports] = module?.split('+') ?? [];
+  if (file !== currentFile) return `${named} has changed`;
+  if (imports === undefined || imports === currentImports) return undefined;
   return `a file that ${named} imports has changed`;
 }
 

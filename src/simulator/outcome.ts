@@ -39,8 +39,8 @@ export function classifyFinalState(instance: Instance, end: View, isSuspended = 
   if (work !== undefined && work.waitsFor === undefined)
     return { outcome: 'stuck', reason: work.what };
   const missing = system.blocked === undefined ? needsAllNodes(end) : undefined;
-  const isUndisputed = system.blocked === undefined && missing === undefined && !work?.isPresumed;
-  if (work !== undefined && (settled === undefined || isUndisputed))
+  const isConclusive = system.blocked === undefined && missing === undefined && !work?.isPresumed;
+  if (work !== undefined && (settled === undefined || isConclusive))
     return { outcome: 'blocked', reason: `${work.what}: ${work.waitsFor}` };
   return missing === undefined
     ? { outcome: 'stuck', reason }
@@ -123,9 +123,9 @@ export function classifyRunEnd(
 
 /** A system may need some time after a fault, a loss or a new operation. */
 function recentDisturbance(instance: Instance, run: RunEnd): string | undefined {
-  const calmMs = (run.now - run.disturbedAt) / 1000;
-  if (run.isOver || calmMs >= quietMs(instance)) return undefined;
-  return `${describeHorizon(run)}, only ${calmMs} ms after the last fault or operation; a later horizon would tell`;
+  const undisturbedMs = (run.now - run.disturbedAt) / 1000;
+  if (run.isOver || undisturbedMs >= quietMs(instance)) return undefined;
+  return `${describeHorizon(run)}, only ${undisturbedMs} ms after the last fault or operation; a later horizon would tell`;
 }
 
 /** Describes the unfinished work of a system that defines no `settled`. */
@@ -135,12 +135,12 @@ function describeUnfinishedWork(
   run: RunEnd,
   { operations, messages }: Metrics,
 ): string | undefined {
-  const when = run.isOver ? 'nothing more can happen' : describeHorizon(run);
+  const endText = run.isOver ? 'nothing more can happen' : describeHorizon(run);
   const ended = operations.returned + operations.errors;
-  const open = operations.arrived - ended;
+  const openCount = operations.arrived - ended;
   // Count pending operations only if some operation has ended: otherwise the machines may not emit end marks at all.
-  if (ended > 0 && open > 0)
-    return `${when}, and ${open} operation${open === 1 ? ' has' : 's have'} no answer`;
+  if (ended > 0 && openCount > 0)
+    return `${endText}, and ${openCount} operation${openCount === 1 ? ' has' : 's have'} no answer`;
   const goals = (instance.properties as readonly Property[]).filter(
     (one) => one.kind === 'alwaysPossible',
   );
@@ -148,7 +148,7 @@ function describeUnfinishedWork(
     ({ from, premise, goal }) =>
       (from?.(end) ?? true) && (premise?.(end) ?? true) && goal(end) !== true,
   );
-  if (missed !== undefined) return `${when}, and "${missed.name}" is not reached`;
+  if (missed !== undefined) return `${endText}, and "${missed.name}" is not reached`;
   if (run.isSuspended) return suspendedReason;
   // Every operation has ended, and the processes that accept work have none left.
   if (ended > 0 && livenessOf(instance).length > 0) return undefined;
@@ -156,7 +156,7 @@ function describeUnfinishedWork(
   const isDisturbed = messages.dropped > 0 || end.all.some(({ up }) => !up);
   return run.isOver && (goals.length > 0 || !isDisturbed)
     ? undefined
-    : `${when}, and the system does not say when it has settled`;
+    : `${endText}, and the system does not say when it has settled`;
 }
 
 function describeHorizon({ now }: RunEnd): string {

@@ -74,11 +74,11 @@ export function prepare(instance: Instance): PreparedSystem {
   const first = initialState(instance);
   const nodes = instance.nodes.map((definition): NodeFacts => {
     const hosted = [...definition.processes, ...definition.families.values()];
-    const some = (list: readonly unknown[] | undefined): boolean => (list?.length ?? 0) > 0;
+    const isNonEmpty = (list: readonly unknown[] | undefined): boolean => (list?.length ?? 0) > 0;
     return {
       definition,
       hasChoices: hosted.some(
-        ({ process }) => some(process.choices) || process.dynamicChoices !== undefined,
+        ({ process }) => isNonEmpty(process.choices) || process.dynamicChoices !== undefined,
       ),
       hasImmediate: instance.hasImmediateChoices,
       hasOperations: hasOperations(definition),

@@ -30,7 +30,7 @@ export function isQuiescent(
   };
   for (const envelope of state.flight.flat(2)) add(envelope);
   /** Whether the step leaves its node unchanged. The messages that it sends are queued for the same test. */
-  const isVain = (index: number, decision: ActingDecision): boolean => {
+  const isNoOp = (index: number, decision: ActingDecision): boolean => {
     const before = nodeAt(state, index);
     const { node, effects } = nodeStep(instance, index, before, decision);
     if (nodeKey(node) !== nodeKey(before)) return false;
@@ -45,12 +45,12 @@ export function isQuiescent(
     if (!node.up) continue;
     if (isNodeBlocked(node)) return false;
     const { steps, operations, expirations } = localDecisions(instance, definition, node);
-    const own = [...steps, ...operations, ...expirations.map(({ decision }) => decision)];
-    if (!own.every((decision) => isVain(index, decision))) return false;
+    const decisions = [...steps, ...operations, ...expirations.map(({ decision }) => decision)];
+    if (!decisions.every((decision) => isNoOp(index, decision))) return false;
   }
   // The map grows during iteration, since a response can cause further messages.
   for (const { from, to, message, target } of messages.values())
-    if (!isVain(target, { type: 'deliver', from, to, message })) return false;
+    if (!isNoOp(target, { type: 'deliver', from, to, message })) return false;
   return true;
 }
 

@@ -60,15 +60,15 @@ const longestDelayMs = memoize(({ nodes }: Instance): number => {
 
 /** The longest numeric delay of the machine that its process does not override. */
 function machineDelayMs(machine: AnyStateMachine, declared: object): number {
-  const named = machine.implementations.delays as Readonly<Record<string, unknown>>;
-  const ofNode = (node: AnyStateNode): number => {
-    const own = node.after.map(({ delay }) =>
-      typeof delay === 'string' && !Object.hasOwn(declared, delay) ? named[delay] : delay,
+  const namedDelays = machine.implementations.delays as Readonly<Record<string, unknown>>;
+  const longestIn = (node: AnyStateNode): number => {
+    const delaysMs = node.after.map(({ delay }) =>
+      typeof delay === 'string' && !Object.hasOwn(declared, delay) ? namedDelays[delay] : delay,
     );
-    const numbers = own.filter((delay) => typeof delay === 'number');
-    return Math.max(0, ...numbers, ...Object.values(node.states).map(ofNode));
+    const numbers = delaysMs.filter((delay) => typeof delay === 'number');
+    return Math.max(0, ...numbers, ...Object.values(node.states).map(longestIn));
   };
-  return ofNode(machine.root);
+  return longestIn(machine.root);
 }
 
 /** A high quantile of the distribution. */

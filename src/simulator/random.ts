@@ -25,15 +25,15 @@ export function createStreams(seed: Seed, digest: Digest): Streams {
   // A two-level map, because concatenating a key would cost more than the draw.
   const streams = new Map<string, Map<string, () => number>>();
   const stream = (purpose: string, owner: string): (() => number) => {
-    let ofPurpose = streams.get(purpose);
-    if (ofPurpose === undefined) {
-      ofPurpose = new Map();
-      streams.set(purpose, ofPurpose);
+    let byOwner = streams.get(purpose);
+    if (byOwner === undefined) {
+      byOwner = new Map();
+      streams.set(purpose, byOwner);
     }
-    let next = ofPurpose.get(owner);
+    let next = byOwner.get(owner);
     if (next === undefined) {
       next = lazyStream(`${seed}/${purpose} ${owner}`, digest);
-      ofPurpose.set(owner, next);
+      byOwner.set(owner, next);
     }
     return next;
   };
@@ -52,9 +52,9 @@ function lazyStream(name: string, digest: Digest): () => number {
   let generator: Alea | undefined;
   return () => {
     generator ??= new Alea(name);
-    const drawn = generator.next();
-    digest.number(drawn);
-    return drawn;
+    const value = generator.next();
+    digest.number(value);
+    return value;
   };
 }
 

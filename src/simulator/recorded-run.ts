@@ -21,22 +21,22 @@ export function matchesRecording(
   file: RunFile,
 ): boolean {
   if (stateDigest(instance, last) === file.footer.state) return true;
-  const again = reproduce(system, file);
-  return again !== undefined && hasDecisionsOf(file, again);
+  const rerun = reproduce(system, file);
+  return rerun !== undefined && hasDecisionsOf(file, rerun);
 }
 
 /** Whether rerunning the seed gives the recorded digest but different decisions than the file lists. */
 export function contradictsSeed(system: AnySystem, file: RunFile): boolean {
-  const again = reproduce(system, file);
-  return again !== undefined && !hasDecisionsOf(file, again);
+  const rerun = reproduce(system, file);
+  return rerun !== undefined && !hasDecisionsOf(file, rerun);
 }
 
 function hasDecisionsOf({ decisions }: RunFile, { trace }: Run): boolean {
   return (
     trace.length === decisions.length &&
     decisions.every(({ atUs, decision }, index) => {
-      const made = trace[index];
-      return made?.atUs === atUs && keyOf(made?.decision ?? {}) === keyOf(decision);
+      const entry = trace[index];
+      return entry?.atUs === atUs && keyOf(entry?.decision ?? {}) === keyOf(decision);
     })
   );
 }
@@ -50,21 +50,21 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
   if (footer.digest === undefined || seed === undefined) return undefined;
   try {
     // The file's faults begin with those of the scenario. Skip them, since `run` adds them again.
-    const own = scenarioOf(system, scenario)?.scenario.faults?.length ?? 0;
+    const scenarioFaultCount = scenarioOf(system, scenario)?.scenario.faults?.length ?? 0;
     const situation = { parameters, ...(scenario === undefined ? {} : { scenario }) };
     // The swarm preset also draws latencies from the seed, and the file does not say which preset was used.
     const swarm = presetSettings(situationOf(system, situation).instance, 'swarm', seed);
     for (const settings of [{}, swarm]) {
-      const again = run(system, {
+      const rerun = run(system, {
         ...settings,
         ...situation,
         seed,
         trace: 'decisions',
-        faults: faults.slice(own),
+        faults: faults.slice(scenarioFaultCount),
         ...(operations === undefined ? {} : { operations }),
         ...(workload === undefined ? {} : { workload }),
       });
-      if (again.digest === footer.digest) return again;
+      if (rerun.digest === footer.digest) return rerun;
     }
   } catch {
     // The system no longer accepts the parameters, scenario or faults of the file.

@@ -47,8 +47,8 @@ export interface Replay {
  * one is not possible: the file is of another system, or the system has changed.
  */
 export function replay(system: AnySystem, file: RunFile): Replay {
-  const { replay: done, divergence } = replayPrefix(system, file);
-  if (divergence === undefined) return done;
+  const { replay: replayed, divergence } = replayPrefix(system, file);
+  if (divergence === undefined) return replayed;
   throw new UserError(
     `the run diverges at decision ${divergence.decision} of ${file.decisions.length}: ${divergence.message}`,
   );
@@ -80,7 +80,7 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
   const violated = new Set<string>();
   const first = initialState(instance, { ...options, start: header.start ?? 0 });
   let { state } = first;
-  const judge = (before: View | undefined, after: View): void => {
+  const evaluate = (before: View | undefined, after: View): void => {
     for (const property of instance.properties as readonly Property[]) {
       if (!isEvaluatedInReplay(property, header)) continue;
       if (property.kind === 'invariant' && !property.holds(after)) violated.add(property.name);
@@ -89,7 +89,7 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
     }
   };
   let before = viewOf(instance, state);
-  judge(undefined, before);
+  evaluate(undefined, before);
   let divergence: Divergence | undefined;
   for (const [index, { atUs, decision }] of decisions.entries()) {
     try {
@@ -97,7 +97,7 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
       // A state with a pending immediate choice is in the middle of a step, so no property is evaluated in it.
       if (openImmediateChoices(instance, step.state).length === 0) {
         const after = viewOf(instance, step.state);
-        judge(before, after);
+        evaluate(before, after);
         before = after;
       }
       ({ state } = step);
@@ -118,7 +118,7 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
     if (explanation !== undefined) explanations[property.name] = explanation;
   }
   const isComplete = divergence === undefined;
-  const done: Replay = {
+  const replayed: Replay = {
     system: system.name,
     start: first.effects,
     trace,
@@ -134,7 +134,7 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
     explanations,
     ...(isComplete ? targetProperty(instance.properties, header, violated) : {}),
   };
-  return { replay: done, divergence, instance, last: state };
+  return { replay: replayed, divergence, instance, last: state };
 }
 
 /**

@@ -53,8 +53,8 @@ function drawRemainingDelay(
 ): Distribution {
   if (elapsedUs === 0) return delay;
   for (let draw = 0; draw < maxDraws; draw++) {
-    const leftUs = streams.duration('resume', 'timers', delay) - elapsedUs;
-    if (leftUs >= 0) return constant(leftUs / 1000);
+    const remainingUs = streams.duration('resume', 'timers', delay) - elapsedUs;
+    if (remainingUs >= 0) return constant(remainingUs / 1000);
   }
   return constant(0);
 }

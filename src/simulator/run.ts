@@ -48,7 +48,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
   validateLinks(instance, requested);
   const faults = validateSchedule(instance, requested.faults);
   const settings = options.horizonMs === undefined ? extendHorizon(requested) : requested;
-  const judge = createPropertyEvaluator(instance);
+  const evaluator = createPropertyEvaluator(instance);
   // Clocks and randomness are forbidden for the whole run, since predicates must be pure too.
   const { histograms, listener, trace = false } = options;
   const traceLevel = typeof trace === 'string' ? trace : trace ? 'full' : 'off';
@@ -59,16 +59,17 @@ export function run(system: AnySystem, options: RunOptions): Run {
     listener,
   } as const;
   const { simulation, judged } = withoutClockOrRandom(() => {
-    const begun = new Simulation(prepared, settings, faults, seed, recording);
+    const newSimulation = new Simulation(prepared, settings, faults, seed, recording);
     try {
-      if (judge.judge(begun.state)) begun.run(settings.horizonMs, judge.judge);
+      if (evaluator.judge(newSimulation.state))
+        newSimulation.run(settings.horizonMs, evaluator.judge);
     } catch (error) {
       throw withPathToState(
         error,
-        () => `this was at ${begun.now / 1000} ms in the run with seed ${seed}`,
+        () => `this was at ${newSimulation.now / 1000} ms in the run with seed ${seed}`,
       );
     }
-    return { simulation: begun, judged: judge.verdicts() };
+    return { simulation: newSimulation, judged: evaluator.verdicts() };
   });
 
   const end = viewOf(instance, simulation.state);
@@ -78,26 +79,32 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const { isOver, now, disturbedAt } = simulation;
   // Unreachable goals are reported only for a fault-free run that ended by itself. A system with `settled` is reported
   // as stuck instead, and one with overridden operations may legitimately miss its goal.
-  const isOwnEnd = isOver && !isCutShort && isFaultFree(metrics);
-  const mayLose = isOwnEnd && system.settled === undefined && !operations && !workload;
-  const lost = mayLose ? unreachableGoals(instance, simulation.state) : [];
+  const endedNaturally = isOver && !isCutShort && isFaultFree(metrics);
+  const checksReachability =
+    endedNaturally && system.settled === undefined && !operations && !workload;
+  const lost = checksReachability ? unreachableGoals(instance, simulation.state) : [];
   // Fairness does not force clients to start operations, so a state in which only those are enabled counts as terminal.
-  const atEnd = isOwnEnd ? judge.verdictsAtEnd() : [];
-  const ended = atEnd.length > 0 && isDeadEnd(instance, simulation.state, false) ? atEnd : [];
+  const endVerdicts = endedNaturally ? evaluator.verdictsAtEnd() : [];
+  const ended =
+    endVerdicts.length > 0 && isDeadEnd(instance, simulation.state, false) ? endVerdicts : [];
   const properties = [...judged, ...lost.map(unreachableGoalVerdict), ...ended];
   const isSuspended =
     simulation.isSuspended || needsSlowNodes(instance, simulation.state, simulation.slowNodes);
-  const beyond = isOver
+  const pastHorizon = isOver
     ? undefined
     : beyondHorizon(settings, instance, simulation.state, simulation.pausedNodes);
-  const ending = { isOver, isSuspended, isCutShort, now, disturbedAt, beyond };
+  const ending = { isOver, isSuspended, isCutShort, now, disturbedAt, beyond: pastHorizon };
   const { outcome, reason } = classifyRunEnd(instance, end, ending, metrics);
   // An unreached `reachable` property does not affect the verdict, but an exhausted budget does.
-  const unsure =
+  const isInconclusive =
     (outcome === 'unknown' && isWaiting(instance, end)) ||
     properties.some(({ kind, verdict }) => kind === 'linearizable' && verdict === 'unknown');
   const verdict: Verdict =
-    properties.some(isViolated) || outcome === 'stuck' ? 'violated' : unsure ? 'unknown' : 'holds';
+    properties.some(isViolated) || outcome === 'stuck'
+      ? 'violated'
+      : isInconclusive
+        ? 'unknown'
+        : 'holds';
   return {
     system: system.name,
     scenario: named?.name,
@@ -106,7 +113,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
     faults,
     operations,
     workload,
-    unreached: simulation.unreached(),
+    unreached: simulation.unreachedCrashes(),
     verdict,
     outcome,
     reason,

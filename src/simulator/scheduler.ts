@@ -68,7 +68,7 @@ export class Scheduler {
     for (const effect of effects)
       switch (effect.type) {
         case 'send':
-          this.travel(effect.envelope);
+          this.scheduleDelivery(effect.envelope);
           break;
         case 'arm':
           this.#arm(node, schedule, effect.process, effect.timer);
@@ -81,7 +81,7 @@ export class Scheduler {
       }
   }
 
-  travel(envelope: RoutedEnvelope): void {
+  scheduleDelivery(envelope: RoutedEnvelope): void {
     const faults = this.#faults.link(envelope.source, envelope.target);
     const { at, overflows } = this.links.send(envelope, this.#timeline.now, faults);
     if (overflows) this.overflowing.add(envelope);
@@ -101,16 +101,16 @@ export class Scheduler {
   }
 
   /** Schedules an enabled choice for each process of the node that has one, and the next client operation. */
-  offer(node: number, schedule: NodeSchedule, state: NodeState): void {
+  scheduleChoices(node: number, schedule: NodeSchedule, state: NodeState): void {
     if (!schedule.hasChoices && !schedule.hasOperations) return;
     const { definition } = schedule;
     if (schedule.hasChoices)
       for (const running of state.running) {
         const { address } = running;
-        const open = enabledChoices(definition, running);
-        const drawn = schedule.choices.next(address, open, this.#streams);
-        if (drawn === undefined) continue;
-        const { choice, after } = drawn;
+        const enabled = enabledChoices(definition, running);
+        const nextChoice = schedule.choices.next(address, enabled, this.#streams);
+        if (nextChoice === undefined) continue;
+        const { choice, after } = nextChoice;
         const delay =
           after === undefined ? 0 : this.#drawDuration(schedule, 'choice', address, after);
         this.#timeline.schedule({ at: this.#timeline.now + delay, kind: 'choice', node, choice });
@@ -127,7 +127,7 @@ export class Scheduler {
       const handles = (operation: EventObject): boolean =>
         stepper.handles(running.state, operation);
       if (this.#driver?.drives(address) === true) {
-        this.#driver.notice(address, handles);
+        this.#driver.wakeIdleUsers(address, handles);
         if (schedule.operating.has(position)) continue;
         const first = this.#driver.first(address);
         if (first === undefined || !handles(first)) continue;
@@ -170,7 +170,7 @@ export class Scheduler {
 
   #arm(node: number, schedule: NodeSchedule, process: Address, timer: Timer): void {
     const { distribution } = timer;
-    const drawn =
+    const sampledDelay =
       distribution.kind === 'constant'
         ? toMicroseconds(distribution.ms)
         : this.#streams.duration(this.#timerPurpose(process), timer.delay, distribution);
@@ -178,10 +178,10 @@ export class Scheduler {
     const isSlowed =
       slowness !== 1 &&
       definitionOf(schedule.definition, process).process.work?.includes(timer.delay) === true;
-    const delay = isSlowed ? Math.round(drawn * slowness) : drawn;
+    const delay = isSlowed ? Math.round(sampledDelay * slowness) : sampledDelay;
     const armedAt = schedule.clock?.elapsed ?? this.#timeline.now;
     const deadline = armedAt + delay;
-    const at = schedule.clock?.when(deadline) ?? deadline;
+    const at = schedule.clock?.virtualTimeOf(deadline) ?? deadline;
     let armed = schedule.timers.get(process);
     if (armed === undefined) {
       armed = new Map();
@@ -212,28 +212,28 @@ export class Scheduler {
   /** Schedules the node's deferred events for now, in the given order. */
   release(schedule: NodeSchedule, waiting: readonly PendingEvent[] = schedule.waiting): void {
     schedule.waiting = [];
-    for (const pending of waiting) this.again(schedule, pending, this.#timeline.now);
+    for (const pending of waiting) this.reschedule(schedule, pending, this.#timeline.now);
   }
 
   /** Reschedules an event. Undefined for a timer that has been cancelled. */
-  again(schedule: NodeSchedule, pending: PendingEvent, at: number): PendingEvent | undefined {
-    const again: PendingEvent = rescheduled(pending, at);
-    if (again.kind === 'timer') {
-      const armed = schedule.timers.get(again.process);
+  reschedule(schedule: NodeSchedule, pending: PendingEvent, at: number): PendingEvent | undefined {
+    const moved: PendingEvent = rescheduled(pending, at);
+    if (moved.kind === 'timer') {
+      const armed = schedule.timers.get(moved.process);
       // A timer that was cancelled while it was deferred must not fire.
-      if (armed?.get(again.timer.id) !== pending) return undefined;
-      armed.set(again.timer.id, again);
+      if (armed?.get(moved.timer.id) !== pending) return undefined;
+      armed.set(moved.timer.id, moved);
     }
-    if (pending === schedule.writing) schedule.writing = again;
-    this.#timeline.schedule(again);
-    return again;
+    if (pending === schedule.writing) schedule.writing = moved;
+    this.#timeline.schedule(moved);
+    return moved;
   }
 
   /** Multiplies the remaining time of the current forced write by `factor`. */
-  repace(schedule: NodeSchedule, factor: number): void {
+  rescaleWrite(schedule: NodeSchedule, factor: number): void {
     const { writing } = schedule;
     if (writing === undefined || writing.at <= this.#timeline.now) return;
-    this.again(
+    this.reschedule(
       schedule,
       writing,
       this.#timeline.now + Math.round((writing.at - this.#timeline.now) * factor),
@@ -248,6 +248,6 @@ export class Scheduler {
     for (const armed of schedule.timers.values())
       for (const pending of armed.values())
         if (pending !== schedule.handling)
-          this.again(schedule, pending, clock.when(pending.deadline));
+          this.reschedule(schedule, pending, clock.virtualTimeOf(pending.deadline));
   }
 }

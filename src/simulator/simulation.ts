@@ -31,7 +31,7 @@ import type { RunSettings } from './run-settings.ts';
 import { toMicroseconds } from './sampling.ts';
 import { Scheduler } from './scheduler.ts';
 import { Timeline } from './timeline.ts';
-import { isDriven, WorkloadDriver } from './workload/workload-driver.ts';
+import { needsDriver, WorkloadDriver } from './workload/workload-driver.ts';
 
 /**
  * The maximum number of events at one instant. More indicate a zero-delay loop, which would never reach the horizon.
@@ -100,8 +100,8 @@ export class Simulation {
       bytesOf: ({ message }) => bytesOf(message, settings),
     });
     // Faults are scheduled first, so that at equal times they come before everything else.
-    const atPoints = injector.plan(faults);
-    const driver = isDriven(settings)
+    const pointCrashes = injector.plan(faults);
+    const driver = needsDriver(settings)
       ? new WorkloadDriver(instance, settings, streams, timeline, recorder)
       : undefined;
     const scheduler = new Scheduler(instance, settings, streams, timeline, active, driver);
@@ -128,11 +128,11 @@ export class Simulation {
     this.#endsAtRest = settings.endsAtRest && driver === undefined && !hasTriggeredRestart;
     this.#busy = new BusyNodes(execution, scheduler, active, streams, timeline);
     this.#handlers = new EventHandlers(instance, execution, this.#busy, parts);
-    for (const fault of atPoints) {
+    for (const fault of pointCrashes) {
       const schedule = execution.scheduleOf(instance.node(fault.node).index);
       schedule.crashes = [...schedule.crashes, planCrash(fault)];
     }
-    for (const [index, { start }] of nodes.entries()) execution.follow(index, start);
+    for (const [index, { start }] of nodes.entries()) execution.scheduleEffects(index, start);
   }
 
   /** Virtual time in microseconds. */
@@ -159,7 +159,7 @@ export class Simulation {
   }
 
   /** Runs until no event is left, the horizon is reached, or the watcher ends it. */
-  run(horizonMs: number, watcher: StateListener): void {
+  run(horizonMs: number, onState: StateListener): void {
     const execution = this.#execution;
     const horizon = toMicroseconds(horizonMs);
     this.#startInstant();
@@ -172,7 +172,7 @@ export class Simulation {
       }
       const before = execution.state;
       if (!this.#handleNext(horizon)) return;
-      if (execution.state !== before && !watcher(execution.state)) return;
+      if (execution.state !== before && !onState(execution.state)) return;
     }
   }
 
@@ -186,7 +186,7 @@ export class Simulation {
       this.isOver = true;
       return false;
     }
-    this.#busy.take(pending);
+    this.#busy.beginEvent(pending);
     if (!this.#handlers.isObsolete(pending)) {
       const { at } = pending;
       if (at > horizon) {
@@ -200,7 +200,7 @@ export class Simulation {
         this.#rejectMessageStorm(pending.envelope);
       this.#handlers.handle(pending);
     }
-    this.#busy.free();
+    this.#busy.releaseDeferred();
     return true;
   }
 
@@ -225,7 +225,7 @@ export class Simulation {
   }
 
   /** The planned crashes at points that their node never reached. */
-  unreached(): readonly CrashFault[] {
+  unreachedCrashes(): readonly CrashFault[] {
     return this.#execution.schedules.flatMap(({ crashes }) => crashes.map(({ fault }) => fault));
   }
 
@@ -260,14 +260,14 @@ export class Simulation {
   }
 
   #rejectZeroDelayLoop(pending: PendingEvent, events: number): never {
-    const who =
+    const culprit =
       pending.kind === 'fault'
         ? 'faults'
         : pending.kind === 'ask'
           ? 'the workload'
           : this.#execution.scheduleOf(nodeOf(pending)).definition.id;
     throw new UserError(
-      `${events} events happen at ${this.now / 1000} ms and time does not advance (last: ${pending.kind} at ${who}); give a positive delay to the repeating choice, timer or latency`,
+      `${events} events happen at ${this.now / 1000} ms and time does not advance (last: ${pending.kind} at ${culprit}); give a positive delay to the repeating choice, timer or latency`,
     );
   }
 

@@ -56,8 +56,8 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
   for (const slice of sorted) distributions.add(slice.distributions);
   const merged = mergeVerdicts(properties);
   const digests: Digest[] = [];
-  for (const { index, properties: own, digest } of runs) {
-    merged.add(own);
+  for (const { index, properties: runProperties, digest } of runs) {
+    merged.add(runProperties);
     const block = Math.floor((index - 1) / blockSize);
     digests[block] ??= new Digest();
     digests[block].text(digest);
@@ -114,13 +114,13 @@ export function recordsOf(slices: readonly Slice[]): readonly RunRecord[] {
 /** Computes the moments (count, mean, squared deviations) of each metric that occurs in any item. */
 export function momentsByName<T extends Pick<RunRecord, 'figures'>>(
   items: readonly T[],
-  valueIn: (item: T, name: string) => number | null,
+  getValue: (item: T, name: string) => number | null,
 ): Readonly<Record<string, Moments>> {
   const moments: Record<string, Moments> = {};
   for (const name of groupedNames(items.map(({ figures }) => figures))) {
-    const values = items.map((one) => valueIn(one, name)).filter((value) => value !== null);
-    const made = momentsOf(values);
-    if (made !== undefined) moments[name] = made;
+    const values = items.map((one) => getValue(one, name)).filter((value) => value !== null);
+    const sampleMoments = momentsOf(values);
+    if (sampleMoments !== undefined) moments[name] = sampleMoments;
   }
   return moments;
 }

@@ -58,11 +58,11 @@ export function momentsOf(values: readonly number[]): Moments | undefined {
 /** Combines the moments of two samples (Chan, Golub, LeVeque 1979). */
 export function addMoments(one: Moments, other: Moments): Moments {
   const n = one.n + other.n;
-  const distance = other.mean - one.mean;
+  const delta = other.mean - one.mean;
   return {
     n,
-    mean: one.mean + (distance * other.n) / n,
-    squares: one.squares + other.squares + (distance ** 2 * one.n * other.n) / n,
+    mean: one.mean + (delta * other.n) / n,
+    squares: one.squares + other.squares + (delta ** 2 * one.n * other.n) / n,
     min: Math.min(one.min, other.min),
     max: Math.max(one.max, other.max),
   };
@@ -82,23 +82,24 @@ export function estimateOf(
   confidence = defaultConfidence,
 ): Estimate {
   if (n === 1) return { n, mean, low: null, high: null, min, max };
-  const half = studentt.inv(1 - (1 - confidence) / 2, n - 1) * Math.sqrt(squares / (n - 1) / n);
-  return { n, mean, low: mean - half, high: mean + half, min, max };
+  const halfWidth =
+    studentt.inv(1 - (1 - confidence) / 2, n - 1) * Math.sqrt(squares / (n - 1) / n);
+  return { n, mean, low: mean - halfWidth, high: mean + halfWidth, min, max };
 }
 
 /** A proportion with the Wilson score interval (1927), which stays correct near 0 and 1. */
-export function proportionEstimate(count: number, of: number): Share {
+export function proportionEstimate(count: number, total: number): Share {
   const z = normal.inv(upperTailProbability, 0, 1);
-  const p = of === 0 ? 0 : count / of;
-  const n = Math.max(of, 1);
+  const p = total === 0 ? 0 : count / total;
+  const n = Math.max(total, 1);
   const middle = p + z ** 2 / (2 * n);
-  const half = z * Math.sqrt((p * (1 - p)) / n + z ** 2 / (4 * n ** 2));
+  const halfWidth = z * Math.sqrt((p * (1 - p)) / n + z ** 2 / (4 * n ** 2));
   const scale = 1 + z ** 2 / n;
   return {
     count,
-    of,
+    of: total,
     share: p,
-    low: count === 0 ? 0 : (middle - half) / scale,
-    high: count === of ? 1 : (middle + half) / scale,
+    low: count === 0 ? 0 : (middle - halfWidth) / scale,
+    high: count === total ? 1 : (middle + halfWidth) / scale,
   };
 }

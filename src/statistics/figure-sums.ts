@@ -17,10 +17,11 @@ export class FigureSums {
     for (const [name, before] of this.#figures)
       if (isMessageCount(name) && figures[name] === undefined)
         this.#figures.set(name, addMoments(before, { ...zero, n: runs }));
-    for (const [name, own] of Object.entries(figures)) {
-      const isLate = isMessageCount(name) && this.#runs > 0;
-      const before = this.#figures.get(name) ?? (isLate ? { ...zero, n: this.#runs } : undefined);
-      this.#figures.set(name, before === undefined ? own : addMoments(before, own));
+    for (const [name, moments] of Object.entries(figures)) {
+      const needsZeroFill = isMessageCount(name) && this.#runs > 0;
+      const before =
+        this.#figures.get(name) ?? (needsZeroFill ? { ...zero, n: this.#runs } : undefined);
+      this.#figures.set(name, before === undefined ? moments : addMoments(before, moments));
     }
     this.#runs += runs;
   }

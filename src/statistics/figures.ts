@@ -41,8 +41,8 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
     figures[`spans.${name}.maxMs`] = maxMs;
   }
   for (const [name, ratio] of Object.entries(metrics.ratios)) figures[`ratios.${name}`] = ratio;
-  for (const [node, { availability: up }] of Object.entries(metrics.nodes))
-    figures[`nodes.${node}.availability`] = up;
+  for (const [node, { availability: uptimeShare }] of Object.entries(metrics.nodes))
+    figures[`nodes.${node}.availability`] = uptimeShare;
   return figures;
 }
 
@@ -50,10 +50,10 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
 export function clampToRange(name: string, estimate: Estimate): Estimate {
   const { low, high } = estimate;
   if (low === null || high === null) return estimate;
-  const isPart =
+  const isFraction =
     name.startsWith('availability.') ||
     (name.startsWith('nodes.') && name.endsWith('.availability'));
-  return { ...estimate, low: Math.max(low, 0), high: isPart ? Math.min(high, 1) : high };
+  return { ...estimate, low: Math.max(low, 0), high: isFraction ? Math.min(high, 1) : high };
 }
 
 /** Looks up a metric by path. A message type that the run never sent counts as zero; other metrics may be missing. */

@@ -67,7 +67,7 @@ export class Distributions {
 
   /** The histograms to pass to a run. They record its durations here, so the run itself reports no percentiles. */
   readonly histograms: Histograms = (name) => {
-    const { recorder } = this.#named(name);
+    const { recorder } = this.#getOrCreate(name);
     return { record: (us) => recorder.record(us) };
   };
 
@@ -82,7 +82,7 @@ export class Distributions {
 
   add(data: Readonly<Record<string, DistributionData>>): void {
     for (const [name, { histogram, ...counts }] of Object.entries(data)) {
-      const { hdr, recorder } = this.#named(name);
+      const { hdr, recorder } = this.#getOrCreate(name);
       hdr.add(decodeFromCompressedBase64(histogram, countBits) as HdrHistogram);
       // Without durations the minimum is infinite, which JSON cannot hold.
       if (counts.count > 0) recorder.add(counts);
@@ -92,16 +92,18 @@ export class Distributions {
   /** The statistics of all durations, sorted by name so that the result does not depend on the order of runs. */
   durations(): Readonly<Record<string, Durations>> {
     const names = [...this.#byName.keys()].sort();
-    return Object.fromEntries(names.map((name) => [name, this.#named(name).recorder.durations()]));
+    return Object.fromEntries(
+      names.map((name) => [name, this.#getOrCreate(name).recorder.durations()]),
+    );
   }
 
-  #named(name: string) {
-    let own = this.#byName.get(name);
-    if (own === undefined) {
+  #getOrCreate(name: string) {
+    let entry = this.#byName.get(name);
+    if (entry === undefined) {
       const hdr = newHistogram();
-      own = { hdr, recorder: new DurationRecorder(toHistogram(hdr)) };
-      this.#byName.set(name, own);
+      entry = { hdr, recorder: new DurationRecorder(toHistogram(hdr)) };
+      this.#byName.set(name, entry);
     }
-    return own;
+    return entry;
   }
 }

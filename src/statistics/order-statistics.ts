@@ -32,12 +32,12 @@ export function binomialRange(trials: number, probability: number, confidence: n
 function firstCountBeyond(trials: number, probability: number, tail: number): number {
   if (probability <= 0) return 0;
   if (probability >= 1) return trials;
-  const [logYes, logNo] = [Math.log(probability), Math.log1p(-probability)];
+  const [logSuccess, logFailure] = [Math.log(probability), Math.log1p(-probability)];
   let logPaths = 0;
-  let below = 0;
+  let cumulative = 0;
   for (let count = 0; count < trials; count++) {
-    below += Math.exp(logPaths + count * logYes + (trials - count) * logNo);
-    if (below > tail) return count;
+    cumulative += Math.exp(logPaths + count * logSuccess + (trials - count) * logFailure);
+    if (cumulative > tail) return count;
     logPaths += Math.log((trials - count) / (count + 1));
   }
   return trials;

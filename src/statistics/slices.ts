@@ -46,29 +46,35 @@ export interface Slice {
 
 /**
  * Executes `count` runs, starting with run `from`, as one slice of {@link runMany}; `summaryOf` merges the slices.
- * `seeFirst` receives the first run with its decisions, so that it can be written to a run file.
+ * `onFirstRun` receives the first run with its decisions, so that it can be written to a run file.
  */
 export function runSlice(
   system: AnySystem,
   options: ManyOptions,
   from: number,
   count: number,
-  seeFirst?: (first: Run) => void,
+  onFirstRun?: (first: Run) => void,
 ): Slice {
   validateSystem(system);
-  const { runs: asked } = options;
+  const { runs: requestedRuns } = options;
   validateSeed(options.seed);
-  if (!(Number.isSafeInteger(asked) && asked >= 1))
-    throw new UserError(`the number of runs is ${asked}; it must be a whole number, 1 or more`);
+  if (!(Number.isSafeInteger(requestedRuns) && requestedRuns >= 1))
+    throw new UserError(
+      `the number of runs is ${requestedRuns}; it must be a whole number, 1 or more`,
+    );
   const distributions = new Distributions();
   const { histograms } = distributions;
   const runs: RunRecord[] = [];
   for (let index = from; index < from + count; index++) {
-    const single = optionsOfRun(system, options, seedOf(options.seed, index));
-    const isSeen = index === from && seeFirst !== undefined;
-    const done = run(system, { ...single, histograms, ...(isSeen && { trace: 'decisions' }) });
-    if (isSeen) seeFirst(done);
-    runs.push(recordOf(done, index));
+    const runOptions = optionsOfRun(system, options, seedOf(options.seed, index));
+    const isTraced = index === from && onFirstRun !== undefined;
+    const result = run(system, {
+      ...runOptions,
+      histograms,
+      ...(isTraced && { trace: 'decisions' }),
+    });
+    if (isTraced) onFirstRun(result);
+    runs.push(recordOf(result, index));
   }
   return { runs, distributions: distributions.data() };
 }
@@ -84,15 +90,15 @@ export function seedOf(seed: Seed, index: number): string {
  *     run(system, { ...optionsOfRun(system, options, '1/17'), trace: true })
  */
 export function optionsOfRun(system: AnySystem, options: ManyOptions, seed: string): RunOptions {
-  const { runs: _, preset, ...single } = options;
-  if (preset === undefined) return { ...single, seed };
+  const { runs: _, preset, ...runOptions } = options;
+  if (preset === undefined) return { ...runOptions, seed };
   const named = scenarioOf(system, options.scenario);
   // `prepareSystem` caches the instance, so all runs share it.
   const parameters = { ...named?.scenario.parameters, ...options.parameters };
   const { instance } = prepareSystem(system, parameters);
   return {
     ...presetSettings(instance, preset, seed),
-    ...single,
+    ...runOptions,
     faults: [
       ...presetSchedule(instance, preset, seed),
       ...validateOptionalList(options.faults, 'the faults'),
@@ -101,22 +107,22 @@ export function optionsOfRun(system: AnySystem, options: ManyOptions, seed: stri
   };
 }
 
-export function recordOf(done: Run, index: number): RunRecord {
-  const { verdict, outcome, reason, properties, unreached, digest } = done;
+export function recordOf(result: Run, index: number): RunRecord {
+  const { verdict, outcome, reason, properties, unreached, digest } = result;
   return {
     index,
     verdict,
     outcome,
     reason,
     // Explanations of histories are omitted: they are long, and the run can be repeated.
-    properties: properties.map(({ name, kind, verdict: own, exercised }) => ({
+    properties: properties.map(({ name, kind, verdict: propertyVerdict, exercised }) => ({
       name,
       kind,
-      verdict: own,
+      verdict: propertyVerdict,
       exercised,
     })),
     unreached: unreached.length,
     digest,
-    figures: figuresOf(done),
+    figures: figuresOf(result),
   };
 }

@@ -49,15 +49,17 @@ export function differencesOf(
   other: readonly Slice[],
 ): Readonly<Record<string, Estimate>> {
   const others = new Map(recordsOf(other).map((record) => [record.index, record]));
-  const known = new Set(recordsOf(other).flatMap(({ figures }) => Object.keys(figures)));
+  const otherMetrics = new Set(recordsOf(other).flatMap(({ figures }) => Object.keys(figures)));
   const pairs = recordsOf(one).flatMap((record) => {
     const partner = others.get(record.index);
     return partner === undefined ? [] : [{ figures: record.figures, partner: partner.figures }];
   });
   const moments = momentsByName(pairs, ({ figures, partner }, name) => {
-    if (!known.has(name)) return null;
+    if (!otherMetrics.has(name)) return null;
     const [before, after] = [figureOf(figures, name), figureOf(partner, name)];
     return before === null || after === null ? null : after - before;
   });
-  return Object.fromEntries(Object.entries(moments).map(([name, own]) => [name, estimateOf(own)]));
+  return Object.fromEntries(
+    Object.entries(moments).map(([name, metricMoments]) => [name, estimateOf(metricMoments)]),
+  );
 }

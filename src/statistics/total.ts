@@ -109,16 +109,16 @@ export class Total {
   }
 
   summary(): ManyRuns {
-    const { asked, ...question } = this.#config;
+    const { asked, ...batchConfig } = this.#config;
     const runs = this.#runs;
     const ended = (outcome: Outcome) => proportionEstimate(this.#outcomes.get(outcome) ?? 0, runs);
-    const isWhole = runs >= asked && !this.#verdicts.has('unknown');
+    const isComplete = runs >= asked && !this.#verdicts.has('unknown');
     const figures = this.#figures.sums();
     return {
-      ...question,
+      ...batchConfig,
       runs,
       asked,
-      verdict: this.#violations.size > 0 ? 'violated' : isWhole ? 'holds' : 'unknown',
+      verdict: this.#violations.size > 0 ? 'violated' : isComplete ? 'holds' : 'unknown',
       outcomes: {
         recovered: ended('recovered'),
         blocked: ended('blocked'),
@@ -131,7 +131,7 @@ export class Total {
       violations: [...this.#violations.values()].map(({ property, runs: count, first }) => ({
         property,
         runs: proportionEstimate(count, runs),
-        seeds: first.map((index) => seedOf(question.seed, index)),
+        seeds: first.map((index) => seedOf(batchConfig.seed, index)),
       })),
       figures: Object.fromEntries(
         groupedNames([figures]).map((name) => [

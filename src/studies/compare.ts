@@ -11,7 +11,7 @@ import {
   type CompareOptions,
   type Comparison,
   type ComparisonData,
-  rendered,
+  renderPages,
 } from './comparison.ts';
 import { withFrontPage } from './front/start-pages.ts';
 import { incidentNames } from './incidents/incident-figures.ts';
@@ -62,8 +62,8 @@ async function compareSystems(options: CompareOptions, twoPhaseFile?: string): P
     matrixParts(protocols, quick) +
     selected.reduce((sum, study) => sum + study.parts(incidents), 0);
   let done = 0;
-  const report = (what: string, isNew: boolean): void =>
-    progress({ what, done: isNew ? done++ : done - 1, of: parts });
+  const report = (message: string, isNew: boolean): void =>
+    progress({ what: message, done: isNew ? done++ : done - 1, of: parts });
 
   const common = { quick, full, seed, explorer, progress: report };
   const studies: Study<Partial<ComparisonData>>[] = [];
@@ -79,7 +79,7 @@ async function compareSystems(options: CompareOptions, twoPhaseFile?: string): P
     studies.push({ ...study, data: { [key]: study.data } });
   }
   const pages = pagesOf(systems).map((file, index) =>
-    rendered(
+    renderPages(
       index === 0 ? (twoPhaseFile ?? file) : file,
       (studies[index] as Study<unknown>).document,
     ),
@@ -142,13 +142,13 @@ const isSelected = (name: string, systems: readonly string[] = [name]): boolean 
   systems.includes(name);
 
 function selectedProtocols(systems: readonly string[] | undefined): readonly CommitProtocol[] {
-  const known = [
+  const validNames = [
     ...new Set(commitProtocols.map(({ system }) => system.name)),
     ...namedStudies.map(({ name }) => name),
   ];
   for (const name of systems ?? [])
-    if (!known.includes(name)) {
-      const others = suggestion(name, known) || ` with, only for ${known.join(', ')}`;
+    if (!validNames.includes(name)) {
+      const others = suggestion(name, validNames) || ` with, only for ${validNames.join(', ')}`;
       throw new UserError(`there are no claims to compare "${name}"${others}`);
     }
   return commitProtocols.filter(({ system }) => isSelected(system.name, systems));

@@ -61,7 +61,7 @@ export interface CompareOptions {
    * Called when this thread has finished its own work, so that it can run some of the `elsewhere` comparisons instead
    * of waiting.
    */
-  readonly whenIdle?: (onProgress: (what: string) => void) => Promise<void>;
+  readonly whenIdle?: (onProgress: (message: string) => void) => Promise<void>;
   /**
    * Links runs to pages of the explorer, which the caller writes for the systems in `explored`.
    * Default false: the pages hold the run files.
@@ -152,7 +152,7 @@ export interface ComparisonData extends Partial<TwoPhaseData> {
 }
 
 /** Renders a document both as an HTML page and as Markdown with its asset files. */
-export function rendered(file: string, document: Document): Pick<Comparison, 'pages' | 'files'> {
+export function renderPages(file: string, document: Document): Pick<Comparison, 'pages' | 'files'> {
   return {
     pages: [{ file, html: htmlOf(document) }],
     files: markdownFiles(file.replace(/\.html$/, ''), document),

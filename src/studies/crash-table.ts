@@ -92,7 +92,7 @@ export function* crashRows(
   const chosen = selected === 'all' ? nodes.filter((node) => failing.includes(node)) : [selected];
   const crashes = chosen.flatMap((node) =>
     crashPointsOf(faultFree.trace, node).flatMap((point) =>
-      [null, forMs].map((down) => ({ node, point, down })),
+      [null, forMs].map((downMs) => ({ node, point, down: downMs })),
     ),
   );
   for (const { node, point, down } of crashes) {
@@ -103,10 +103,10 @@ export function* crashRows(
   }
 }
 
-function rowOf(done: Run, node: NodeId, point: CrashPoint, forMs: number | null): CrashRow {
+function rowOf(result: Run, node: NodeId, point: CrashPoint, forMs: number | null): CrashRow {
   const longestMs: Record<string, number> = {};
   const openSpans: Record<string, number> = {};
-  for (const [name, { maxMs, open }] of Object.entries(done.metrics.spans)) {
+  for (const [name, { maxMs, open }] of Object.entries(result.metrics.spans)) {
     longestMs[name] = maxMs ?? 0;
     openSpans[name] = open;
   }
@@ -114,12 +114,12 @@ function rowOf(done: Run, node: NodeId, point: CrashPoint, forMs: number | null)
     node,
     point,
     forMs,
-    verdict: done.verdict,
-    outcome: done.outcome,
-    violated: done.properties.flatMap((one) => (one.verdict === 'violated' ? [one.name] : [])),
-    reason: done.reason,
+    verdict: result.verdict,
+    outcome: result.outcome,
+    violated: result.properties.flatMap((one) => (one.verdict === 'violated' ? [one.name] : [])),
+    reason: result.reason,
     states: Object.fromEntries(
-      done.end.all.map((process) => [
+      result.end.all.map((process) => [
         process.address,
         process.up ? describeValue(process.value) : 'down',
       ]),

@@ -33,15 +33,15 @@ export function intervalChart(
   const x = (field: string) =>
     ({ field, type: 'quantitative', title, axis: { tickCount: 5 } }) as const;
   const series = { field: 'series', type: 'nominal', sort: null } as const;
-  const scaled = (range: readonly string[]) => ({ ...series, scale: { domain, range } });
+  const withScale = (range: readonly string[]) => ({ ...series, scale: { domain, range } });
   const hasSeries = domain.length > 0;
   const colours = hasSeries
     ? {
-        color: scaled([colour('violet'), colour('blue'), colour('teal')]),
+        color: withScale([colour('violet'), colour('blue'), colour('teal')]),
         yOffset: { ...series, scale: { domain, paddingOuter: 0.6 } },
       }
     : { color: { value: colour('blue') } };
-  const shapes = hasSeries ? { shape: scaled(['circle', 'square', 'diamond']) } : {};
+  const shapes = hasSeries ? { shape: withScale(['circle', 'square', 'diamond']) } : {};
   return {
     data: { values },
     width: 220,

@@ -22,36 +22,42 @@ interface NamedStudy {
   readonly make: (options: StudyOptions) => Promise<Study<unknown>>;
 }
 
-function study<TKey extends keyof ComparisonData>(
+function defineStudy<TKey extends keyof ComparisonData>(
   name: string,
   file: string,
   key: TKey,
   parts: number | NamedStudy['parts'],
-  make: (options: StudyOptions) => Promise<Study<ComparisonData[TKey]>>,
+  runStudy: (options: StudyOptions) => Promise<Study<ComparisonData[TKey]>>,
 ): NamedStudy {
-  return { name, file, key, parts: typeof parts === 'number' ? () => parts : parts, make };
+  return {
+    name,
+    file,
+    key,
+    parts: typeof parts === 'number' ? () => parts : parts,
+    make: runStudy,
+  };
 }
 
 export const namedStudies: readonly NamedStudy[] = [
-  study('raft', 'elections.html', 'elections', electionParts, electionFigures),
-  study('paxos', 'duels.html', 'duels', duelParts, duelFigures),
-  study('incidents', 'incidents.html', 'incidents', incidentParts, incidentFigures),
-  study('latency', 'latency.html', 'latency', latencyParts, latencyFigures),
-  study('orders', 'orders.html', 'orders', orderParts, orderFigures),
-  study(
+  defineStudy('raft', 'elections.html', 'elections', electionParts, electionFigures),
+  defineStudy('paxos', 'duels.html', 'duels', duelParts, duelFigures),
+  defineStudy('incidents', 'incidents.html', 'incidents', incidentParts, incidentFigures),
+  defineStudy('latency', 'latency.html', 'latency', latencyParts, latencyFigures),
+  defineStudy('orders', 'orders.html', 'orders', orderParts, orderFigures),
+  defineStudy(
     'orchestrators',
     'orchestrators.html',
     'orchestrators',
     orchestratorParts,
     orchestratorFigures,
   ),
-  study('alerts', 'alerts.html', 'alerts', alertStudyParts, alertStudy),
-  study('resilience', 'resilience.html', 'resilience', resilienceParts, resilienceFigures),
-  study('etcd', 'etcd.html', 'validation', validationParts, validationStudy),
-  study('deployment', 'deployment.html', 'protocols', protocolParts, protocolStudy),
+  defineStudy('alerts', 'alerts.html', 'alerts', alertStudyParts, alertStudy),
+  defineStudy('resilience', 'resilience.html', 'resilience', resilienceParts, resilienceFigures),
+  defineStudy('etcd', 'etcd.html', 'validation', validationParts, validationStudy),
+  defineStudy('deployment', 'deployment.html', 'protocols', protocolParts, protocolStudy),
 ];
 
 /** The study names that are not also built-in systems, and so cannot be compared with a user's system. */
-export const loneStudies: readonly string[] = namedStudies
+export const standaloneStudies: readonly string[] = namedStudies
   .map(({ name }) => name)
   .filter((name) => !['raft', 'paxos', 'incidents'].includes(name));

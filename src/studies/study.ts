@@ -12,7 +12,7 @@ export interface StudyOptions {
   /** Runs for each point, instead of the study's own sample sizes. */
   readonly runs?: number;
   /** Called before each part of the work (`isNew`), and during it. */
-  readonly progress: (what: string, isNew: boolean) => void;
+  readonly progress: (message: string, isNew: boolean) => void;
   /** The settings of `--set`. */
   readonly assumptions?: Readonly<Record<string, unknown>>;
   /** The incidents to measure. Default: all. */

@@ -13,22 +13,22 @@ export function workflowChart(
 }
 
 function chartOf(machine: MachineDefinition): Pick<Chart, 'states' | 'ways' | 'initial'> {
-  const ways: ChartWay[] = [];
+  const transitions: ChartWay[] = [];
   const states = Object.entries(machine.States).map(([name, state]): ChartState => {
-    if (typeof state.Next === 'string') ways.push({ from: name, to: state.Next });
+    if (typeof state.Next === 'string') transitions.push({ from: name, to: state.Next });
     for (const { Next } of (state.Choices ?? []) as readonly JsonObject[])
-      ways.push({ from: name, to: String(Next) });
+      transitions.push({ from: name, to: String(Next) });
     if (typeof state.Default === 'string')
-      ways.push({ from: name, to: state.Default, label: 'otherwise' });
+      transitions.push({ from: name, to: state.Default, label: 'otherwise' });
     for (const { Next, ErrorEquals } of (state.Catch ?? []) as readonly JsonObject[])
-      ways.push({
+      transitions.push({
         from: name,
         to: String(Next),
         label: (ErrorEquals as readonly string[]).join(', '),
         isError: true,
       });
     const parts = partsOf(state).map(chartOf);
-    for (const part of parts) ways.push(...part.ways);
+    for (const part of parts) transitions.push(...part.ways);
     const [only] = parts;
     const common = { id: name, name, note: state.Type };
     if (only === undefined) return common;
@@ -48,5 +48,5 @@ function chartOf(machine: MachineDefinition): Pick<Chart, 'states' | 'ways' | 'i
     );
     return { ...common, children, isParallel: true };
   });
-  return { states, ways, initial: machine.StartAt };
+  return { states, ways: transitions, initial: machine.StartAt };
 }

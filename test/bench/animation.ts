@@ -10,7 +10,7 @@ import { raft } from '../../src/protocols/index.ts';
 import { chromiumPath, hasTool } from '../prerequisites.ts';
 
 const seconds = 4;
-const aim = 30;
+const targetFps = 30;
 
 /** Counts only the animation frames in which the slider moved, so that a frozen view scores zero. */
 const countFrames = `new Promise((resolve) => {
@@ -25,7 +25,7 @@ const countFrames = `new Promise((resolve) => {
   });
 })`;
 
-export async function animation(): Promise<void> {
+export async function benchAnimation(): Promise<void> {
   if (!hasTool('chromium')) {
     console.log('cluster view: not measured, chromium is missing');
     return;
@@ -52,18 +52,18 @@ export async function animation(): Promise<void> {
     // The frame rate is unreliable on a busy machine, so also measure the CPU time per frame.
     const devtools = await page.context().newCDPSession(page);
     await devtools.send('Performance.enable');
-    const processorSeconds = async (): Promise<number> => {
+    const cpuSeconds = async (): Promise<number> => {
       const { metrics } = await devtools.send('Performance.getMetrics');
       return metrics.find(({ name }) => name === 'ProcessTime')?.value ?? Number.NaN;
     };
     for (const speed of ['automatic', 'real time']) {
       await page.getByLabel('Speed').selectOption({ label: speed });
-      const before = await processorSeconds();
+      const before = await cpuSeconds();
       const rate = (await page.evaluate(countFrames)) as number;
-      const frameMs = (1000 * ((await processorSeconds()) - before)) / (rate * seconds);
-      const verdict = rate >= aim ? 'reached' : 'NOT reached';
+      const frameMs = (1000 * ((await cpuSeconds()) - before)) / (rate * seconds);
+      const verdict = rate >= targetFps ? 'reached' : 'NOT reached';
       console.log(
-        `cluster view, 5 Raft servers, ${speed}: ${rate.toFixed(0)} frames/s (${frameMs.toFixed(1)} ms of the renderer's CPU each), aim ${aim} or more: ${verdict}`,
+        `cluster view, 5 Raft servers, ${speed}: ${rate.toFixed(0)} frames/s (${frameMs.toFixed(1)} ms of the renderer's CPU each), aim ${targetFps} or more: ${verdict}`,
       );
     }
   } finally {

@@ -62,7 +62,7 @@ const numbers = defineSystem({
 
 type Workload = (isLarge: boolean) => Parameters<typeof run>;
 
-const written: Workload = (isLarge) => [
+const logWrites: Workload = (isLarge) => [
   numbers,
   { seed: 1, horizonMs: isLarge ? 40_000 : 4000, latency: constant(1), forceLatency: constant(0) },
 ];
@@ -88,22 +88,22 @@ const greetings = defineSystem({
 });
 
 /**
- * `fewMs` is the longest latency of the small workload. A link with hundreds of messages uses another data structure.
+ * `shortHorizonMs` is the longest latency of the small workload. A link with hundreds of messages uses another data structure.
  */
 const inFlight =
-  (system: AnySystem, fewMs: number): Workload =>
+  (system: AnySystem, shortHorizonMs: number): Workload =>
   (isLarge) => [
     system,
     {
       seed: 1,
       horizonMs: 20_000,
       forceLatency: constant(0),
-      latency: uniform(0, isLarge ? 10_000 : fewMs),
+      latency: uniform(0, isLarge ? 10_000 : shortHorizonMs),
     },
   ];
 
 /** One of two replicas is down from the beginning, and callers wait for it forever. */
-const unanswered =
+const pendingCalls =
   (policy: string): Workload =>
   (isLarge) => {
     const untilMs = isLarge ? 100_000 : 10_000;
@@ -127,7 +127,7 @@ const unanswered =
   };
 
 /** Two clients of a replicated store, each sending requests sequentially. */
-const logged =
+const storeWorkload =
   (store: string): Workload =>
   (isLarge) => {
     const operations = isLarge ? 500 : 50;
@@ -136,16 +136,16 @@ const logged =
   };
 
 const workloads: Readonly<Record<string, Workload>> = {
-  '40,000 records in a log': written,
+  '40,000 records in a log': logWrites,
   '5,000 messages in flight': inFlight(numbers as AnySystem, 10),
   '10,000 equal messages in flight, beside 1,000': inFlight(greetings as AnySystem, 1000),
   '1,000 workflows of ten steps, with crashes and losses': (isLarge) =>
     isLarge ? tenSteps(1000, 1000) : tenSteps(100, 100),
-  '1,000 requests in the log of Raft': logged('kv-raft'),
-  '1,000 requests in the log of Multi-Paxos': logged('kv-multi-paxos'),
-  '2,000 calls unanswered': unanswered('none'),
-  '2,000 calls unanswered, with retries': unanswered('retry'),
-  '2,000 calls unanswered, with a breaker': unanswered('breaker'),
+  '1,000 requests in the log of Raft': storeWorkload('kv-raft'),
+  '1,000 requests in the log of Multi-Paxos': storeWorkload('kv-multi-paxos'),
+  '2,000 calls unanswered': pendingCalls('none'),
+  '2,000 calls unanswered, with retries': pendingCalls('retry'),
+  '2,000 calls unanswered, with a breaker': pendingCalls('breaker'),
 };
 
 let nextSeed = 1;
@@ -161,12 +161,12 @@ function speed([system, options]: Parameters<typeof run>, times: number): number
 }
 
 /** The event rates of the small and the large size of each workload. */
-export function* growths() {
-  for (const [what, workload] of Object.entries(workloads)) {
+export function* measureGrowth() {
+  for (const [label, workload] of Object.entries(workloads)) {
     speed(workload(false), 3);
     const few = speed(workload(false), 3);
     const many = speed(workload(true), 1);
-    yield { what, few, many, ratio: many / few };
+    yield { what: label, few, many, ratio: many / few };
   }
 }
 

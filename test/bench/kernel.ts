@@ -17,7 +17,7 @@ interface Event {
 }
 
 /** Pops the earliest event and schedules a later one, `turns` times. Returns the final virtual time. */
-export function ownKernel(): number {
+export function runKernel(): number {
   let handled = 0;
   const handler = (at: number): void => {
     handled += at & 1;
@@ -35,17 +35,17 @@ export function ownKernel(): number {
   return now + handled * 0;
 }
 
-interface NakedEvent extends Event {
+interface BaselineEvent extends Event {
   readonly sequence: number;
 }
 
 /** The same loop over tinyqueue, with a sequence number to break ties. */
-export function nakedKernel(): number {
+export function runBaselineKernel(): number {
   let handled = 0;
   const handler = (at: number): void => {
     handled += at & 1;
   };
-  const queue = new TinyQueue<NakedEvent>([], (a, b) => a.at - b.at || a.sequence - b.sequence);
+  const queue = new TinyQueue<BaselineEvent>([], (a, b) => a.at - b.at || a.sequence - b.sequence);
   let sequence = 0;
   for (let i = 0; i < pending; i++)
     queue.push({ at: delays[i] ?? 0, sequence: sequence++, handler });

@@ -7,11 +7,11 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { constant, run, uniform } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
+import { baselineCommit } from './baseline-commit.ts';
 import { editToVerdict } from './editor.ts';
-import { growths, logGrowth } from './growth.ts';
+import { logGrowth, measureGrowth } from './growth.ts';
 import { historySeconds } from './histories.ts';
-import { kernelTurns, nakedKernel, ownKernel } from './kernel.ts';
-import { nakedCommit } from './naked-commit.ts';
+import { kernelTurns, runBaselineKernel, runKernel } from './kernel.ts';
 import { reductions } from './reduction.ts';
 import { regressions, search } from './regressions.ts';
 import { longRun, participants, swarm, swarmSeconds, workerSeconds } from './simulator.ts';
@@ -19,9 +19,9 @@ import {
   againstSpin,
   hasSpin,
   longSeconds,
-  type SpinQuestion,
+  type SpinBenchmark,
+  spinBenchmarks,
   spinFlags,
-  spinQuestions,
   tenParticipants,
   threadSeconds,
 } from './spin.ts';
@@ -34,7 +34,7 @@ const simulations = 50;
 /** Advances with each batch, so that no run is repeated. */
 let firstSeed = 0;
 
-function ownCommits(): number {
+function simulatorCommits(): number {
   let sent = 0;
   firstSeed += simulations;
   for (let seed = firstSeed; seed < firstSeed + simulations; seed++) {
@@ -50,10 +50,10 @@ function ownCommits(): number {
   return sent;
 }
 
-function nakedCommits(): number {
+function baselineCommits(): number {
   let sent = 0;
   for (let seed = 0; seed < simulations; seed++) {
-    const result = nakedCommit(seed, participants);
+    const result = baselineCommit(seed, participants);
     if (result.committed !== participants) throw new Error('the naked loop did not commit');
     sent += result.sent;
   }
@@ -75,11 +75,11 @@ interface Comparison {
 function compare(own: () => number, peer: () => number, rounds: number): Comparison {
   const seconds: [number[], number[]] = [[], []];
   for (let round = -warmUps; round < rounds; round++) {
-    const results = [own, peer].map((action, which) => {
+    const results = [own, peer].map((action, side) => {
       const before = process.cpuUsage();
       const result = action();
       const { user, system } = process.cpuUsage(before);
-      if (round >= 0) seconds[which as 0 | 1].push((user + system) / 1e6);
+      if (round >= 0) seconds[side as 0 | 1].push((user + system) / 1e6);
       return result;
     });
     if (results[0] !== results[1])
@@ -95,29 +95,29 @@ function median(values: readonly number[]): number {
 }
 
 function report(
-  what: string,
+  label: string,
   peer: string,
   { own, peer: other, ratio }: Comparison,
   count: number,
   unit: string,
-  aim: number,
+  target: number,
 ): void {
   const rate = (seconds: number): string => `${Math.round(count / seconds).toLocaleString('en')}`;
-  console.log(`${what}: ${rate(own)} ${unit}/s`);
+  console.log(`${label}: ${rate(own)} ${unit}/s`);
   console.log(`  ${peer}: ${rate(other)} ${unit}/s`);
-  const verdict = ratio >= aim ? 'reached' : 'NOT reached';
-  console.log(`  ratio ${ratio.toFixed(2)}, aim ${aim.toFixed(2)} or more: ${verdict}`);
+  const verdict = ratio >= target ? 'reached' : 'NOT reached';
+  console.log(`  ratio ${ratio.toFixed(2)}, aim ${target.toFixed(2)} or more: ${verdict}`);
 }
 
 const rounds = 31;
 
-function checkerAgainstSpin(question: SpinQuestion): void {
-  const { title, states, file } = question;
+function checkerAgainstSpin(benchmark: SpinBenchmark): void {
+  const { title, states, file } = benchmark;
   if (!hasSpin()) {
     console.log(`${title}: not compared, spin or gcc is missing`);
     return;
   }
-  const { own, spin } = againstSpin(question);
+  const { own, spin } = againstSpin(benchmark);
   const ratios = own.map((seconds, round) => (spin[round] ?? 0) / seconds);
   const model = file === undefined ? 'the exported model' : `test/bench/${file}`;
   report(
@@ -132,28 +132,31 @@ function checkerAgainstSpin(question: SpinQuestion): void {
 
 function histories(): void {
   const times = [...historySeconds(3)].sort(([, a], [, b]) => a - b);
-  const [slowest, most] = times.at(-1) ?? ['', 0];
-  const sum = times.reduce((so, [, seconds]) => so + seconds, 0);
-  const told = (seconds: number): string =>
+  const [slowest, maxSeconds] = times.at(-1) ?? ['', 0];
+  const sum = times.reduce((total, [, seconds]) => total + seconds, 0);
+  const formatSeconds = (seconds: number): string =>
     seconds < 1 ? `${(seconds * 1000).toFixed(1)} ms` : `${seconds.toFixed(2)} s`;
   console.log(
-    `linearizability of ${times.length} recorded histories: median ${told(median(times.map(([, seconds]) => seconds)))}`,
+    `linearizability of ${times.length} recorded histories: median ${formatSeconds(median(times.map(([, seconds]) => seconds)))}`,
   );
   console.log(
-    `  slowest ${told(most)} (${slowest}), aim 5 s or less; all ${told(sum)}, aim 15 s or less`,
+    `  slowest ${formatSeconds(maxSeconds)} (${slowest}), aim 5 s or less; all ${formatSeconds(sum)}, aim 15 s or less`,
   );
 }
 
 /** Compares swarm runs with the bare loop, which has no faults, checks, digest or metrics, and fewer events. */
 function swarmRuns(): void {
-  const naked = (): number => {
+  const baselineSeconds = (): number => {
     const before = process.cpuUsage();
-    for (let done = 0; done < swarm.runs; done += simulations) nakedCommits();
+    for (let done = 0; done < swarm.runs; done += simulations) baselineCommits();
     const { user, system } = process.cpuUsage(before);
     return (user + system) / 1e6;
   };
-  naked();
-  const rounds = Array.from({ length: 5 }, () => ({ peer: naked(), own: swarmSeconds() }));
+  baselineSeconds();
+  const rounds = Array.from({ length: 5 }, () => ({
+    peer: baselineSeconds(),
+    own: swarmSeconds(),
+  }));
   const own = median(rounds.map((round) => round.own.seconds));
   const peer = median(rounds.map((round) => round.peer));
   const events = rounds[0]?.own.events ?? 0;
@@ -177,7 +180,7 @@ function oneLongRun(): void {
 
 /** Compares the event rate with many and with few log records, pending requests or messages in flight. */
 function growth(): void {
-  for (const { what, few, many, ratio } of growths()) {
+  for (const { what, few, many, ratio } of measureGrowth()) {
     const verdict = ratio >= 0.7 ? 'reached' : 'NOT reached';
     const rate = (events: number): string => Math.round(events).toLocaleString('en');
     console.log(`${what}: ${rate(many)} events/s, with few ${rate(few)} events/s`);
@@ -208,19 +211,23 @@ async function twoWorkers(): Promise<void> {
  * measure the load of the machine.
  */
 async function twoThreads(): Promise<void> {
-  for (const [name, question] of Object.entries(spinQuestions)) {
-    const [one, two] = threadSeconds(question);
+  for (const [name, benchmark] of Object.entries(spinBenchmarks)) {
+    const [one, two] = threadSeconds(benchmark);
     const ratio = one / two;
-    console.log(`${question.longer?.title ?? question.title}, checked with two threads`);
+    console.log(`${benchmark.longer?.title ?? benchmark.title}, checked with two threads`);
     const verdict = ratio >= 1.7 ? 'reached' : 'NOT reached';
     console.log(`  speed-up ${ratio.toFixed(2)}, aim 1.70 or more on two idle cores: ${verdict}`);
-    const apart = Math.max(...(await Promise.all([name, name].map(secondsApart))));
-    console.log(`  two searches at once, each with one thread: ${((2 * one) / apart).toFixed(2)}`);
+    const concurrentSeconds = Math.max(
+      ...(await Promise.all([name, name].map(secondsInSubprocess))),
+    );
+    console.log(
+      `  two searches at once, each with one thread: ${((2 * one) / concurrentSeconds).toFixed(2)}`,
+    );
   }
 }
 
 /** The seconds of one search in a separate process. Two at once give the upper bound for two threads. */
-async function secondsApart(name: string): Promise<number> {
+async function secondsInSubprocess(name: string): Promise<number> {
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...process.execArgv,
     fileURLToPath(import.meta.url),
@@ -236,9 +243,9 @@ const onDemand: Readonly<Record<string, () => void | Promise<void>>> = {
   search: () => search(...process.argv.slice(3)),
   ten: () => console.log(tenParticipants()),
   ...Object.fromEntries(
-    Object.entries(spinQuestions).map(([name, question]) => [
+    Object.entries(spinBenchmarks).map(([name, benchmark]) => [
       `${name}-alone`,
-      () => console.log(Math.min(...[1, 2, 3].map(() => longSeconds(question, 1)))),
+      () => console.log(Math.min(...[1, 2, 3].map(() => longSeconds(benchmark, 1)))),
     ]),
   ),
   reduction: () => {
@@ -251,15 +258,15 @@ const onDemand: Readonly<Record<string, () => void | Promise<void>>> = {
 
 const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
   ...Object.fromEntries(
-    Object.entries(spinQuestions).map(([name, question]) => [
+    Object.entries(spinBenchmarks).map(([name, benchmark]) => [
       name,
-      () => checkerAgainstSpin(question),
+      () => checkerAgainstSpin(benchmark),
     ]),
   ),
   threads: twoThreads,
   regressions: () => regressions(...process.argv.slice(3)),
   throughput: () => throughput(...process.argv.slice(3)),
-  animation: async () => (await import('./animation.ts')).animation(),
+  animation: async () => (await import('./animation.ts')).benchAnimation(),
   histories,
   editor: editToVerdict,
   swarm: swarmRuns,
@@ -271,7 +278,7 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
     report(
       `two-phase commit, ${participants} participants, whole runs`,
       'naked loop of XState steps',
-      compare(ownCommits, nakedCommits, rounds),
+      compare(simulatorCommits, baselineCommits, rounds),
       simulations,
       'runs',
       0.8,
@@ -280,15 +287,15 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
     report(
       'event queue, 1,000 pending',
       'bare loop over tinyqueue',
-      compare(ownKernel, nakedKernel, rounds),
+      compare(runKernel, runBaselineKernel, rounds),
       kernelTurns,
       'events',
       0.5,
     ),
 };
 
-const [asked] = process.argv.slice(2);
-if (asked === undefined) {
+const [requested] = process.argv.slice(2);
+if (requested === undefined) {
   console.log(`medians of ${rounds} alternating rounds, Node ${process.version}\n`);
   // Run each benchmark in its own process, so that JIT optimizations for one cannot affect another.
   for (const name of Object.keys(comparisons))
@@ -296,10 +303,10 @@ if (asked === undefined) {
       stdio: 'inherit',
     });
 } else {
-  const comparison = comparisons[asked] ?? onDemand[asked];
+  const comparison = comparisons[requested] ?? onDemand[requested];
   if (comparison === undefined)
     throw new Error(
-      `there is no comparison "${asked}"; known are ${Object.keys({ ...comparisons, ...onDemand })}`,
+      `there is no comparison "${requested}"; known are ${Object.keys({ ...comparisons, ...onDemand })}`,
     );
   await comparison();
 }

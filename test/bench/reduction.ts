@@ -9,30 +9,31 @@ import { type Decision, describeDecision } from '../../src/model/relation/decisi
 import type { AnySystem } from '../../src/model/system/system.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
 
-const nothingFails = { crashes: 0, failedWrites: 0, loss: false, duplication: false } as const;
+const noFaults = { crashes: 0, failedWrites: 0, loss: false, duplication: false } as const;
 
-const questions: readonly (readonly [title: string, system: string, options: CheckOptions])[] = [
+const configurations: readonly (readonly [title: string, system: string, options: CheckOptions])[] =
   [
-    'two-phase commit, 3 participants, nothing fails, synchronous',
-    'two-phase-commit',
-    { parameters: { participants: 3 }, scope: nothingFails, timing: 'synchronous' },
-  ],
-  [
-    'two-phase commit, 2 participants, nothing fails',
-    'two-phase-commit',
-    { parameters: { participants: 2 }, scope: nothingFails },
-  ],
-  [
-    'two-phase commit, 2 participants, a crash',
-    'two-phase-commit',
-    { parameters: { participants: 2 }, scope: { crashes: 1, loss: false, duplication: false } },
-  ],
-  [
-    'three-phase commit, 3 participants, a crash',
-    'three-phase-commit',
-    { parameters: { participants: 3 }, scope: { crashes: 1 } },
-  ],
-];
+    [
+      'two-phase commit, 3 participants, nothing fails, synchronous',
+      'two-phase-commit',
+      { parameters: { participants: 3 }, scope: noFaults, timing: 'synchronous' },
+    ],
+    [
+      'two-phase commit, 2 participants, nothing fails',
+      'two-phase-commit',
+      { parameters: { participants: 2 }, scope: noFaults },
+    ],
+    [
+      'two-phase commit, 2 participants, a crash',
+      'two-phase-commit',
+      { parameters: { participants: 2 }, scope: { crashes: 1, loss: false, duplication: false } },
+    ],
+    [
+      'three-phase commit, 3 participants, a crash',
+      'three-phase-commit',
+      { parameters: { participants: 3 }, scope: { crashes: 1 } },
+    ],
+  ];
 
 interface Graph {
   readonly nodes: number;
@@ -55,7 +56,7 @@ export function reductions(): readonly {
   readonly states: number;
   readonly left: number;
 }[] {
-  return questions.map(([title, name, options]) => {
+  return configurations.map(([title, name, options]) => {
     const graph = graphOf(builtInSystem(name) as AnySystem, options);
     return { title, states: graph.steps.length, left: statesLeft(graph, independentNodes(graph)) };
   });
@@ -91,12 +92,12 @@ function graphOf(system: AnySystem, options: CheckOptions): Graph {
   const steps: Step[][] = [];
   const observed: unknown[] = [];
   for (let state = 0; state < space.size; state++) {
-    const own: Step[] = [];
+    const outgoing: Step[] = [];
     space.expand(state, (target, _isNew, [decision]) => {
       if (decision !== undefined)
-        own.push({ node: nodeOf(decision), label: describeDecision(decision), target });
+        outgoing.push({ node: nodeOf(decision), label: describeDecision(decision), target });
     });
-    steps.push(own);
+    steps.push(outgoing);
     observed.push(space.state(state).observed);
   }
   return { nodes: instance.nodes.length, starts, steps, observed };
@@ -105,11 +106,11 @@ function graphOf(system: AnySystem, options: CheckOptions): Graph {
 /** For each node and state, whether no sequence of other nodes' steps can change the node's enabled steps. */
 function independentNodes({ nodes, steps }: Graph): readonly Uint8Array[] {
   const before = steps.map((): { readonly node: number; readonly source: number }[] => []);
-  for (const [source, own] of steps.entries())
-    for (const { node, target } of own) before[target]?.push({ node, source });
+  for (const [source, outgoing] of steps.entries())
+    for (const { node, target } of outgoing) before[target]?.push({ node, source });
   return Array.from({ length: nodes }, (_, node) => {
-    const may = steps.map((own) =>
-      own
+    const enabledSteps = steps.map((outgoing) =>
+      outgoing
         .flatMap((step) => (step.node === node ? [step.label] : []))
         .sort()
         .join('\n'),
@@ -120,8 +121,13 @@ function independentNodes({ nodes, steps }: Graph): readonly Uint8Array[] {
       if (isIndependent[state] === 1) changed.push(state);
       isIndependent[state] = 0;
     };
-    for (const [state, own] of steps.entries())
-      if (own.some((step) => step.node !== node && may[step.target] !== may[state])) change(state);
+    for (const [state, outgoing] of steps.entries())
+      if (
+        outgoing.some(
+          (step) => step.node !== node && enabledSteps[step.target] !== enabledSteps[state],
+        )
+      )
+        change(state);
     for (const state of changed)
       for (const one of before[state] ?? []) if (one.node !== node) change(one.source);
     return isIndependent;
@@ -139,15 +145,15 @@ function statesLeft(
   const found = new Set(starts);
   for (const state of found) {
     const all = steps[state] ?? [];
-    let taken = all;
-    for (const [node, of] of isIndependent.entries()) {
-      const own = of[state] === 1 ? all.filter((step) => step.node === node) : [];
-      const isEnough =
-        own.every(({ target }) => observed[target] === observed[state]) &&
-        own.some(({ target }) => !found.has(target));
-      if (isEnough && own.length < taken.length) taken = own;
+    let ample = all;
+    for (const [node, independent] of isIndependent.entries()) {
+      const nodeSteps = independent[state] === 1 ? all.filter((step) => step.node === node) : [];
+      const isAmple =
+        nodeSteps.every(({ target }) => observed[target] === observed[state]) &&
+        nodeSteps.some(({ target }) => !found.has(target));
+      if (isAmple && nodeSteps.length < ample.length) ample = nodeSteps;
     }
-    for (const { target } of taken) found.add(target);
+    for (const { target } of ample) found.add(target);
   }
   return found.size;
 }

@@ -74,7 +74,7 @@ const heartBeats = defineSystem({
 
 /** One run of `events` events with all metrics. Returns its duration and the growth of resident memory in MB. */
 export function longRun(events: number) {
-  const beats = (count: number) => {
+  const runHeartbeats = (count: number) => {
     const { metrics } = run(heartBeats, {
       seed: 1,
       latency: constant(5),
@@ -83,13 +83,18 @@ export function longRun(events: number) {
     });
     return metrics;
   };
-  beats(1000);
+  runHeartbeats(1000);
   const resident = process.memoryUsage().rss;
   const before = performance.now();
-  const done = beats(Math.ceil(events / 3));
+  const result = runHeartbeats(Math.ceil(events / 3));
   const seconds = (performance.now() - before) / 1000;
-  const grownMb = (process.resourceUsage().maxRSS * 1024 - resident) / 1e6;
-  return { events: done.events, returned: done.operations.returned, seconds, grownMb };
+  const growthMb = (process.resourceUsage().maxRSS * 1024 - resident) / 1e6;
+  return {
+    events: result.events,
+    returned: result.operations.returned,
+    seconds,
+    grownMb: growthMb,
+  };
 }
 
 /** Wall time of the same runs with one and with two workers, including thread startup. */

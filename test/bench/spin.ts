@@ -15,9 +15,9 @@ import { raftElection } from '../../src/protocols/calibration/index.ts';
 import { builtInSystem, twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** Spin's fastest flags for an equivalent search: safety only, no reduction, and a hash table that never resizes. */
-const compile = ['-O2', '-DSAFETY', '-DNOREDUCE'];
+const compileFlags = ['-O2', '-DSAFETY', '-DNOREDUCE'];
 const start = ['-w23', '-m1000000'];
-export const spinFlags = `gcc ${compile.join(' ')}; pan ${start.join(' ')}`;
+export const spinFlags = `gcc ${compileFlags.join(' ')}; pan ${start.join(' ')}`;
 
 export function hasSpin(): boolean {
   try {
@@ -30,7 +30,7 @@ export function hasSpin(): boolean {
 }
 
 /** A benchmark case: a system for the checker, and the equivalent model for Spin. */
-export interface SpinQuestion {
+export interface SpinBenchmark {
   readonly title: string;
   readonly system: AnySystem;
   readonly options: CheckOptions;
@@ -44,7 +44,7 @@ export interface SpinQuestion {
 
 const fifo = variant(twoPhaseCommit, 'fifo', { network: { order: 'fifo', loss: true } });
 
-export const spinQuestions: Readonly<Record<string, SpinQuestion>> = {
+export const spinBenchmarks: Readonly<Record<string, SpinBenchmark>> = {
   commit: {
     title: 'two-phase commit, abstract, 8 participants',
     system: builtInSystem('two-phase-commit/abstract') as AnySystem,
@@ -84,21 +84,21 @@ export const spinQuestions: Readonly<Record<string, SpinQuestion>> = {
 };
 
 /** The CPU seconds of both tools, in alternating rounds after one warm-up round. */
-export function againstSpin(question: SpinQuestion): {
+export function againstSpin(benchmark: SpinBenchmark): {
   readonly own: number[];
   readonly spin: number[];
 } {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-bench-'));
   try {
     const at = { cwd: folder };
-    execFileSync('spin', ['-a', modelOf(question, folder)], at);
-    execFileSync('gcc', [...compile, '-w', '-o', 'pan', 'pan.c'], at);
+    execFileSync('spin', ['-a', modelOf(benchmark, folder)], at);
+    execFileSync('gcc', [...compileFlags, '-w', '-o', 'pan', 'pan.c'], at);
     const own: number[] = [];
     const spin: number[] = [];
-    for (let round = -1; round < question.rounds; round++) {
+    for (let round = -1; round < benchmark.rounds; round++) {
       const seconds = [
-        ownSeconds(question),
-        panSeconds(join(folder, 'pan'), folder, question),
+        checkerSeconds(benchmark),
+        panSeconds(join(folder, 'pan'), folder, benchmark),
       ] as const;
       if (round < 0) continue;
       own.push(seconds[0]);
@@ -110,14 +110,14 @@ export function againstSpin(question: SpinQuestion): {
   }
 }
 
-function modelOf({ file, system, options }: SpinQuestion, folder: string): string {
+function modelOf({ file, system, options }: SpinBenchmark, folder: string): string {
   if (file !== undefined) return fileURLToPath(new URL(file, import.meta.url));
   const path = join(folder, 'model.pml');
   writeFileSync(path, exportPromela(system, options)?.text ?? '');
   return path;
 }
 
-function ownSeconds({ system, options, states }: SpinQuestion): number {
+function checkerSeconds({ system, options, states }: SpinBenchmark): number {
   // Warm up the JIT compiler before each measurement. Compile time is excluded for Spin too.
   check(system, { ...options, reduce: false, maxStates: 100_000 });
   const before = process.cpuUsage();
@@ -131,42 +131,42 @@ function ownSeconds({ system, options, states }: SpinQuestion): number {
 const threadRounds = 5;
 
 /** Wall seconds with one thread and with two: the fastest of alternating rounds, after one warm-up round. */
-export function threadSeconds(question: SpinQuestion): readonly [one: number, two: number] {
+export function threadSeconds(benchmark: SpinBenchmark): readonly [one: number, two: number] {
   let fastest = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY] as const;
   for (let round = -1; round < threadRounds; round++) {
-    const [one, two] = [longSeconds(question, 1), longSeconds(question, 2)];
+    const [one, two] = [longSeconds(benchmark, 1), longSeconds(benchmark, 2)];
     if (round >= 0) fastest = [Math.min(fastest[0], one), Math.min(fastest[1], two)];
   }
   return fastest;
 }
 
 /** Wall seconds of one search that is long enough to benefit from threads. */
-export function longSeconds({ system, options, longer }: SpinQuestion, threads: number): number {
+export function longSeconds({ system, options, longer }: SpinBenchmark, threads: number): number {
   const { parameters } = longer ?? options;
-  const asked: CheckOptions = { ...options, ...(parameters && { parameters }), threads };
+  const checkOptions: CheckOptions = { ...options, ...(parameters && { parameters }), threads };
   const before = performance.now();
-  if (!check(system, { ...asked, reduce: false, maxStates: 20_000_000 }).complete)
+  if (!check(system, { ...checkOptions, reduce: false, maxStates: 20_000_000 }).complete)
     throw new Error('the search is not whole');
   return (performance.now() - before) / 1000;
 }
 
-function panSeconds(pan: string, cwd: string, { states }: SpinQuestion): number {
+function panSeconds(pan: string, cwd: string, { states }: SpinBenchmark): number {
   // The last line of the shell's `times` gives the CPU time of its child processes.
   const line = `${pan} ${start.join(' ')}; times`;
-  const said = execFileSync('sh', ['-c', line], { cwd, encoding: 'utf8' });
-  const stored = Number(/(\d+) states, stored/.exec(said)?.[1]);
-  const [, user, kernel] = /0m([\d.]+)s 0m([\d.]+)s\s*$/.exec(said) ?? [];
-  if (stored !== states || !/errors: 0/.test(said)) throw new Error(`Spin disagrees:\n${said}`);
+  const output = execFileSync('sh', ['-c', line], { cwd, encoding: 'utf8' });
+  const stored = Number(/(\d+) states, stored/.exec(output)?.[1]);
+  const [, user, kernel] = /0m([\d.]+)s 0m([\d.]+)s\s*$/.exec(output) ?? [];
+  if (stored !== states || !/errors: 0/.test(output)) throw new Error(`Spin disagrees:\n${output}`);
   return Number(user) + Number(kernel);
 }
 
 /** Gray and Lamport's model with ten resource managers: 61,515,776 states. */
 export function tenParticipants(): string {
   const system = builtInSystem('two-phase-commit/abstract') as AnySystem;
-  const began = performance.now();
+  const startMs = performance.now();
   const result = check(system, { parameters: { participants: 10 }, maxStates: 100_000_000 });
-  const seconds = (performance.now() - began) / 1000;
+  const seconds = (performance.now() - startMs) / 1000;
   const gigabytes = process.resourceUsage().maxRSS / 2 ** 20;
-  const told = [result.distinct, result.generated].map((count) => count.toLocaleString('en'));
-  return `two-phase commit, abstract, 10 participants: ${result.verdict}, ${told[0]} states, ${told[1]} generated, ${Math.round(seconds)} s (aim 300 or less), ${gigabytes.toFixed(1)} GB (aim 3.0 or less)`;
+  const counts = [result.distinct, result.generated].map((count) => count.toLocaleString('en'));
+  return `two-phase commit, abstract, 10 participants: ${result.verdict}, ${counts[0]} states, ${counts[1]} generated, ${Math.round(seconds)} s (aim 300 or less), ${gigabytes.toFixed(1)} GB (aim 3.0 or less)`;
 }

@@ -81,10 +81,10 @@ async function compare(name: string, earlier: string, current: string): Promise<
     return events / ((turns.at(-1)?.cpuSeconds ?? 0) - (turns[warmUpTurns - 1]?.cpuSeconds ?? 0));
   };
   const ratio = rateOf(now) / rateOf(before);
-  const shown = (turns: readonly Turn[]): string =>
+  const formatRate = (turns: readonly Turn[]): string =>
     Math.round(rateOf(turns)).toLocaleString('en').padStart(7);
   console.log(
-    `${name.padEnd(34)} ratio ${ratio.toFixed(2)}  ${shown(now)} against ${shown(before)}  ${isSame ? 'same digests' : 'DIFFERENT DIGESTS'}`,
+    `${name.padEnd(34)} ratio ${ratio.toFixed(2)}  ${formatRate(now)} against ${formatRate(before)}  ${isSame ? 'same digests' : 'DIFFERENT DIGESTS'}`,
   );
   return ratio;
 }

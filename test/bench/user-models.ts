@@ -121,7 +121,11 @@ const growingLog = defineTransitionSystem({
 });
 
 /** Every sender sends one message to a collector, which keeps the senders in its context. */
-function collecting<T extends object>(count: number, initial: T, add: (all: T, from: string) => T) {
+function collectorSystem<T extends object>(
+  count: number,
+  initial: T,
+  add: (all: T, from: string) => T,
+) {
   const sender = createMachine({ entry: emit(send('collector', { type: 'VOTE' })) });
   const collector = createMachine({
     context: { all: initial },
@@ -248,8 +252,8 @@ export const userModels: Readonly<Record<string, () => string>> = {
   'abstract: Paxos in nested records': () => checked(paxosInRecords(2)),
   'abstract: workers in an array': () => checked(workersInArray),
   'abstract: growing log': () => checked(growingLog),
-  'XState: 11 votes in a record': () => checked(collecting(11, {}, inRecord)),
-  'XState: 11 votes in a sorted array': () => checked(collecting(11, [], inSortedArray)),
+  'XState: 11 votes in a record': () => checked(collectorSystem(11, {}, inRecord)),
+  'XState: 11 votes in a sorted array': () => checked(collectorSystem(11, [], inSortedArray)),
   'XState: gossip between 4 replicas': () => checked(gossip(4)),
   'XState: growing log': () => checked(loggingServer(400)),
   'XState: growing log, simulated': () => {

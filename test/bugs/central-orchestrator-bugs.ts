@@ -9,12 +9,12 @@ import type { PlantedBug } from './planted-bug.ts';
 type Log = NonNullable<OrchestratorContext['log']>;
 
 /** Replaces the rule for what the orchestrator writes when it compacts its log. A `pending` log is not written yet. */
-const compacting = (
+const withCompaction = (
   next: (context: OrchestratorContext, log: Log) => Log | { readonly pending: Log },
 ) => {
   const compact = enqueueActions(({ context, enqueue }) => {
-    const desk = context as unknown as OrchestratorContext;
-    const log = next(desk, desk.log as Log);
+    const dispatcher = context as unknown as OrchestratorContext;
+    const log = next(dispatcher, dispatcher.log as Log);
     if ('pending' in log) return enqueue.assign({ log: log.pending });
     enqueue.emit(replaceRecords(snapshotOf(log), 'COMPACTED') as never);
     enqueue.assign({ log: afterCompaction(log) });
@@ -31,10 +31,13 @@ export const bugs: readonly PlantedBug[] = [
     mutation:
       'The snapshot has the events that workflows have received, but not those still being written.',
     source: 'own',
-    variation: compacting(({ writing }, log) => {
-      const isHeard = (key?: string) => !writing.some(({ heard }) => heard?.key === key);
+    variation: withCompaction(({ writing }, log) => {
+      const isDelivered = (key?: string) => !writing.some(({ heard }) => heard?.key === key);
       const flows = entriesOf(log.known.flows).map(([flow, at]) => {
-        return [flow, { ...at, unheard: at.unheard.filter(({ key }) => isHeard(key)) }] as const;
+        return [
+          flow,
+          { ...at, unheard: at.unheard.filter(({ key }) => isDelivered(key)) },
+        ] as const;
       });
       return { ...log, known: { ...log.known, flows: tableOf(flows) } };
     }),
@@ -46,7 +49,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'compaction-drops-outcome',
     mutation: 'The snapshot has only the open workflows, so a repeated key is executed again.',
     source: 'own',
-    variation: compacting((_, log) => {
+    variation: withCompaction((_, log) => {
       return { ...log, known: { ...log.known, outcomes: emptyTable } };
     }),
     breaks: ['every step once'],
@@ -57,7 +60,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'snapshot-over-newer-records',
     mutation: 'A background snapshot overwrites records that were appended after it began.',
     source: 'own',
-    variation: compacting((_, log: Log & { readonly made?: Recovered }) => {
+    variation: withCompaction((_, log: Log & { readonly made?: Recovered }) => {
       const { made, ...rest } = log;
       return made === undefined
         ? { pending: { ...log, made: log.known, left: 1 } as Log }

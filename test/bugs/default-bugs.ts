@@ -30,7 +30,7 @@ export interface DefaultCheck {
   readonly system: AnySystem;
   /** The configuration in which these mutants are checked. */
   readonly parameters?: { readonly servers: number };
-  readonly mistakes: readonly InjectedBug[];
+  readonly mutants: readonly InjectedBug[];
   /** The state budget, which suffices to find each bug. */
   readonly maxStates: number;
   /** Whether checking the correct protocol takes more than a few seconds. */
@@ -65,7 +65,7 @@ const applied = (indexOf: (index: number, isCommand: boolean) => number | undefi
     }),
   });
 
-const ofRaft: readonly InjectedBug[] = [
+const raftMutants: readonly InjectedBug[] = [
   planted(raftBugs, 'half-is-a-majority', ['election safety', 'leader completeness', 'durability']),
   planted(raftBugs, 'strictly-newer-log', ['progress']),
   [
@@ -105,7 +105,7 @@ const ofRaft: readonly InjectedBug[] = [
   ['every entry is applied at the first index', applied(() => 1), ['log integrity']],
 ];
 
-const ofChangingMembers: readonly InjectedBug[] = [
+const membershipMutants: readonly InjectedBug[] = [
   planted(raftBugs, 'half-is-a-majority', ['election safety', 'leader completeness']),
   planted(raftBugs, 'no-up-to-date-check', ['state machine safety', 'durability']),
   planted(membershipBugs, 'newcomer-gets-nothing', [
@@ -139,7 +139,7 @@ const ofChangingMembers: readonly InjectedBug[] = [
 
 const halfQuorums = paxosBugs.find(({ name }) => name === 'half-quorums') as PlantedBug;
 
-const ofPaxos: readonly InjectedBug[] = [
+const paxosMutants: readonly InjectedBug[] = [
   planted(paxosBugs, 'half-quorums', ['agreement', 'one value chosen', 'every 2a is safe']),
   planted(paxosBugs, 'acceptor-amnesia', ['promises are kept', '1b reports truthfully']),
   planted(paxosBugs, 'same-ballots', ['one value per ballot', 'decided is chosen']),
@@ -190,7 +190,7 @@ const ofPaxos: readonly InjectedBug[] = [
   ],
 ];
 
-const ofMultiPaxos: readonly InjectedBug[] = [
+const multiPaxosMutants: readonly InjectedBug[] = [
   planted(multiPaxosBugs, 'no-ops-over-votes', [
     'log agreement',
     'log integrity',
@@ -230,7 +230,7 @@ const ofMultiPaxos: readonly InjectedBug[] = [
   ],
 ];
 
-const ofLinearCommit: readonly InjectedBug[] = [
+const linearCommitMutants: readonly InjectedBug[] = [
   planted(linearBugs, 'decides-in-the-middle', ['AC1 agreement', 'AC3 commit validity']),
   planted(linearBugs, 'unilateral-abort', ['AC2 finality', 'durability']),
   planted(linearBugs, 'nobody-asks', ['AC5 termination']),
@@ -240,21 +240,21 @@ export const defaultChecks: readonly DefaultCheck[] = [
   {
     system: raftOverSet as AnySystem,
     parameters: { servers: 2 },
-    mistakes: ofRaft,
+    mutants: raftMutants,
     maxStates: 40_000,
   },
   {
     system: raftMembersOverSet as AnySystem,
     parameters: { servers: 2 },
-    mistakes: ofChangingMembers,
+    mutants: membershipMutants,
     maxStates: 6_000,
   },
-  { system: paxosOverSet as AnySystem, mistakes: ofPaxos, maxStates: 12_000, isLarge: true },
+  { system: paxosOverSet as AnySystem, mutants: paxosMutants, maxStates: 12_000, isLarge: true },
   {
     system: multiPaxosOverSet as AnySystem,
     parameters: { servers: 2 },
-    mistakes: ofMultiPaxos,
+    mutants: multiPaxosMutants,
     maxStates: 200_000,
   },
-  { system: linearCommit as AnySystem, mistakes: ofLinearCommit, maxStates: 25_000 },
+  { system: linearCommit as AnySystem, mutants: linearCommitMutants, maxStates: 25_000 },
 ];

@@ -6,9 +6,9 @@ import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, variant } from '../../src/index.ts';
 import { defaultChecks } from './default-bugs.ts';
 
-describe.each(defaultChecks.map((question) => [question.system.name, question] as const))(
+describe.each(defaultChecks.map((config) => [config.system.name, config] as const))(
   'the default check of %s',
-  (_, { system, parameters = {}, mistakes, maxStates, isLarge }) => {
+  (_, { system, parameters = {}, mutants: mistakes, maxStates, isLarge }) => {
     test.skipIf(isLarge)('holds, and the search is complete', () => {
       const { verdict, complete, properties } = check(system, { parameters });
       expect([verdict, complete]).toEqual(['holds', true]);

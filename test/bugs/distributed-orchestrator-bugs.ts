@@ -32,7 +32,7 @@ export const bugs: readonly PlantedBug[] = [
   },
 ];
 
-const cutOff = (node: string, others: readonly string[]): Fault => ({
+const isolate = (node: string, others: readonly string[]): Fault => ({
   fault: 'partition',
   links: others.flatMap((other) => [[node, other] as const, [other, node] as const]),
   atMs: 1000,
@@ -48,7 +48,7 @@ export const votesForOldLogs = {
   breaks: 'every step once',
   scenario: 'quiet',
   seed: 2,
-  faults: [cutOff('orchestrator3', ['orchestrator1', 'orchestrator2'])],
+  faults: [isolate('orchestrator3', ['orchestrator1', 'orchestrator2'])],
 } as const;
 
 export const votesTwice = {

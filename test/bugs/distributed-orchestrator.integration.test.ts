@@ -17,11 +17,11 @@ test.each([votesTwice, votesForOldLogs])('a run finds $name: $mutation', (bug) =
     run(system, { seed, scenario, ...(faults && { faults }) }).properties.flatMap((property) =>
       property.verdict === 'violated' ? property.name : [],
     );
-  const real = distributedOrchestrator as AnySystem;
-  const wrong = variant(real, name, variation) as AnySystem;
-  expect(violatedIn(wrong)).toEqual(['one log']);
+  const correct = distributedOrchestrator as AnySystem;
+  const broken = variant(correct, name, variation) as AnySystem;
+  expect(violatedIn(broken)).toEqual(['one log']);
   // Without the property on their logs, the bug is detected slightly later, through the services' effects.
-  const properties = (real.properties ?? []).filter((property) => property.name !== 'one log');
-  expect(violatedIn(variant(wrong, 'unseen', { properties }) as AnySystem)).toEqual([breaks]);
-  expect(violatedIn(real)).toEqual([]);
+  const properties = (correct.properties ?? []).filter((property) => property.name !== 'one log');
+  expect(violatedIn(variant(broken, 'unseen', { properties }) as AnySystem)).toEqual([breaks]);
+  expect(violatedIn(correct)).toEqual([]);
 });

@@ -41,9 +41,9 @@ export function describeFoundByChecker(
       ]),
     );
     it.each(sampled([...configs], 3))('the correct protocol passes %s', (_, config) => {
-      const sound = check(system, config);
-      expect(sound.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
-      expect(sound.complete).toBe(true);
+      const correctResult = check(system, config);
+      expect(correctResult.properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
+      expect(correctResult.complete).toBe(true);
     });
   });
 }

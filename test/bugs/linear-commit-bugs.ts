@@ -2,13 +2,13 @@
 
 import { type PlantedBug, withState } from './planted-bug.ts';
 import {
-  answersAbortInDoubt,
   decidesAlone,
   doesNotForceCommit,
   forgetsTheVote,
   noFaults,
   oneCrash,
   reopens,
+  repliesAbortInDoubt,
 } from './shared-commit-bugs.ts';
 
 export const bugs: readonly PlantedBug[] = [
@@ -80,7 +80,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'in-doubt-answers-abort',
     mutation: 'A site in doubt answers the inquiry of its neighbour with abort.',
     source: 'own: a guessed response',
-    ...answersAbortInDoubt('site'),
+    ...repliesAbortInDoubt('site'),
     parameters: { participants: 2, votes: 'yes' },
     scope: noFaults,
   },

@@ -6,8 +6,8 @@ import { type PlantedBug, withState } from './planted-bug.ts';
 const noFaults = { crashes: 0, loss: false };
 const oneCrash = { crashes: 1, loss: false };
 /** Two clients that conflict on one row of each participant. */
-const two = { clients: 2, participants: 2, transactions: 1 };
-const alone = { ...two, clients: 1 };
+const twoClients = { clients: 2, participants: 2, transactions: 1 };
+const oneClient = { ...twoClients, clients: 1 };
 
 interface Tables {
   readonly context: {
@@ -55,7 +55,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: { participant: { actions: { freeLocks } } },
     },
     breaks: ['strictness', 'money'],
-    parameters: two,
+    parameters: twoClients,
     scope: noFaults,
     timing: 'synchronous',
   },
@@ -80,7 +80,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: { participant: { actions: { freeLocks } } },
     },
     breaks: ['serializability', 'strictness', 'money'],
-    parameters: { ...two, order: 'opposite' },
+    parameters: { ...twoClients, order: 'opposite' },
     scope: noFaults,
     timing: 'synchronous',
   },
@@ -109,7 +109,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement', 'money'],
-    parameters: two,
+    parameters: twoClients,
     scope: oneCrash,
     timing: 'synchronous',
   },
@@ -119,7 +119,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: a vote that does not check that all steps were executed',
     variation: { provide: { participant: { guards: { hasEveryStep: () => true } } } },
     breaks: ['AC1 agreement', 'money'],
-    parameters: alone,
+    parameters: oneClient,
     scope: oneCrash,
   },
   {
@@ -140,7 +140,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['strictness', 'money'],
-    parameters: two,
+    parameters: twoClients,
     scope: oneCrash,
     timing: 'synchronous',
   },
@@ -162,7 +162,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement', 'money'],
-    parameters: alone,
+    parameters: oneClient,
     scope: oneCrash,
   },
   {
@@ -181,7 +181,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement', 'money'],
-    parameters: alone,
+    parameters: oneClient,
     scope: oneCrash,
   },
   {
@@ -190,7 +190,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'Mohan, Lindsay and Obermarck (R*), under locks',
     variation: { provide: { coordinator: { guards: { allAcknowledged: () => true } } } },
     breaks: ['AC1 agreement', 'money'],
-    parameters: alone,
+    parameters: oneClient,
     scope: noFaults,
   },
   {
@@ -206,7 +206,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: { participant: { actions: { abortForsaken: assign({}) } } },
     },
     breaks: ['AC5 termination'],
-    parameters: { ...two, order: 'opposite' },
+    parameters: { ...twoClients, order: 'opposite' },
     scope: noFaults,
     timing: 'synchronous',
   },

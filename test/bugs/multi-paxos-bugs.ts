@@ -18,7 +18,7 @@ const noop = assign({}) as never;
 
 const noFaults = { crashes: 0 };
 const oneCrash = { crashes: 1 };
-const two = { servers: 2 };
+const twoServers = { servers: 2 };
 
 export const bugs: readonly PlantedBug[] = [
   {
@@ -44,7 +44,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['one command chosen per slot', 'log agreement'],
-    parameters: two,
+    parameters: twoServers,
     scope: noFaults,
   },
   {
@@ -53,7 +53,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'efficient/epaxos #28, over a log',
     variation: { recover: { server: (_, original) => original([]) } },
     breaks: ['promises are kept', 'one command chosen per slot'],
-    parameters: two,
+    parameters: twoServers,
     scope: oneCrash,
   },
   {
@@ -79,7 +79,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['applied is chosen'],
-    parameters: two,
+    parameters: twoServers,
     scope: oneCrash,
   },
   {
@@ -88,7 +88,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: P1a left out',
     variation: { provide: { server: { guards: { mayVote: () => true } } } },
     breaks: ['promises are kept', 'one command chosen per slot'],
-    parameters: two,
+    parameters: twoServers,
     scope: noFaults,
   },
   {
@@ -106,7 +106,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['applied is chosen', 'log agreement'],
-    parameters: two,
+    parameters: twoServers,
     scope: noFaults,
   },
 ];
@@ -126,7 +126,7 @@ export const halfQuorums: PlantedBug = {
  * Found only by simulation. With two servers, the next leader proposes what the other has missed, so nothing is lost.
  * With three servers and a crash, there are too many states to check the always-possible property.
  */
-export const catchUpLeftOut: PlantedBug = {
+export const noCatchUp: PlantedBug = {
   name: 'laggards-do-not-ask',
   mutation: 'A server never asks for the slots that it has missed.',
   source: 'own: catch-up left out',

@@ -3,7 +3,7 @@ import { enqueueActions } from 'xstate';
 import { send, write } from '../../src/index.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-interface Answer {
+interface Response {
   readonly output: { readonly by: string; readonly heard: { readonly key: string } } | null;
 }
 
@@ -22,7 +22,7 @@ export const bugs: readonly PlantedBug[] = [
         'orchestrator-desk': {
           actions: {
             logAnswer: enqueueActions(({ event, enqueue }) => {
-              const { output } = event as unknown as Answer;
+              const { output } = event as unknown as Response;
               if (output === null) return;
               const { by, heard } = output;
               const record = { record: 'heard', flow: flowOf(heard.key), heard };

@@ -16,8 +16,8 @@ import { bugs } from './orchestrated-order-bugs.ts';
 describeFoundByChecker(orchestratedOrder as AnySystem, bugs, 'orchestrated-order/');
 
 /** The composition, without the abort that payment gets when the services time out. */
-function silentToTheLate(part: Composition): Composition {
-  if (part.kind === 'sequence') return { ...part, steps: part.steps.map(silentToTheLate) };
+function withoutLateAbort(part: Composition): Composition {
+  if (part.kind === 'sequence') return { ...part, steps: part.steps.map(withoutLateAbort) };
   if (part.kind !== 'choice') return part;
   const isLate = ({ refused }: { readonly refused: unknown }) => refused === 'too-late';
   const stock = {
@@ -47,6 +47,6 @@ test('the checker finds that a service that timed out is never sent the abort', 
     const { properties } = check(system, { scope: { crashes: 1 } });
     return properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
   };
-  expect(violatedBy(silentToTheLate(order))).toEqual(['all or nothing']);
+  expect(violatedBy(withoutLateAbort(order))).toEqual(['all or nothing']);
   expect(violatedBy(order)).toEqual([]);
 });

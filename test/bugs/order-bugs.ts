@@ -20,7 +20,7 @@ interface PendingCall {
   readonly event: { readonly order: { readonly call: string } };
 }
 
-const refused = { coordination: 'saga', refusedBy: 'shipping' } as const;
+const rejected = { coordination: 'saga', refusedBy: 'shipping' } as const;
 const accepted = { coordination: 'saga', refusedBy: 'nobody' } as const;
 
 export const bugs: readonly PlantedBug[] = [
@@ -40,7 +40,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['steps in order'],
-    parameters: refused,
+    parameters: rejected,
     scope: noFaults,
     timing: 'synchronous',
   },

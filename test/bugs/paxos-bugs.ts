@@ -13,12 +13,12 @@ import { type PlantedBug, withState } from './planted-bug.ts';
 
 const noFaults = { crashes: 0 };
 const oneCrash = { crashes: 1 };
-const sharing = { proposers: 2, acceptors: 3 };
+const twoProposers = { proposers: 2, acceptors: 3 };
 /**
  * A phase 1 quorum is any acceptor, and a phase 2 quorum is both: the smallest setting in which one promise suffices.
  */
 const readOne = { proposers: 2, acceptors: 2, phase1Quorum: 1, phase2Quorum: 2 };
-const alone = { proposers: 1, acceptors: 3 };
+const oneProposer = { proposers: 1, acceptors: 3 };
 const lossy = { proposers: 1, acceptors: 1, learners: 1, ballots: 1 };
 const onlyLoss = { crashes: 0, loss: true, duplication: false };
 
@@ -26,9 +26,9 @@ interface Step<TContext, TEvent = unknown> {
   readonly context: TContext;
   readonly event: TEvent;
 }
-type Proposing = Step<ProposerContext>;
-type Counting = Step<LearnerContext, Extract<Received<Message>, { readonly type: '2b' }>>;
-type Accepting = Step<AcceptorContext, Received<Message>>;
+type ProposerStep = Step<ProposerContext>;
+type LearnerStep = Step<LearnerContext, Extract<Received<Message>, { readonly type: '2b' }>>;
+type AcceptorStep = Step<AcceptorContext, Received<Message>>;
 
 /** Replacement actions. They are untyped, since the machine that receives them defines the types. */
 const assignAction = <S>(change: (step: S) => object): never => assign(change as never) as never;
@@ -46,13 +46,13 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         proposer: {
           actions: {
-            chooseValue: assignAction(({ context }: Proposing) => ({ choice: context.value })),
+            chooseValue: assignAction(({ context }: ProposerStep) => ({ choice: context.value })),
           },
         },
       },
     },
     breaks: ['every 2a is safe', 'one value chosen', 'agreement'],
-    parameters: sharing,
+    parameters: twoProposers,
     scope: noFaults,
   },
   {
@@ -87,7 +87,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['one value per ballot', 'one value chosen', 'agreement'],
-    parameters: alone,
+    parameters: oneProposer,
     scope: oneCrash,
   },
   {
@@ -138,7 +138,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: P1a left out',
     variation: { provide: { acceptor: { guards: { mayVote: () => true } } } },
     breaks: ['promises are kept', 'every 2a is safe', 'one value chosen'],
-    parameters: sharing,
+    parameters: twoProposers,
     scope: noFaults,
   },
   {
@@ -149,7 +149,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         acceptor: {
           actions: {
-            send1b: emitAction(({ context, event }: Accepting) =>
+            send1b: emitAction(({ context, event }: AcceptorStep) =>
               send(event.from, { type: '1b', ballot: context.maxBal, vote: null }),
             ),
           },
@@ -157,7 +157,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['1b reports truthfully', 'every 2a is safe'],
-    parameters: sharing,
+    parameters: twoProposers,
     scope: noFaults,
   },
   {
@@ -177,13 +177,14 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         proposer: {
           guards: {
-            hasPhase1Quorum: ({ context }: Proposing) => Object.keys(context.promises).length >= 1,
+            hasPhase1Quorum: ({ context }: ProposerStep) =>
+              Object.keys(context.promises).length >= 1,
           },
         },
       },
     },
     breaks: ['every 2a is safe', 'one value chosen'],
-    parameters: sharing,
+    parameters: twoProposers,
     scope: noFaults,
   },
   {
@@ -194,7 +195,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         proposer: {
           actions: {
-            takeNextBallot: assignAction(({ context }: Proposing) => ({
+            takeNextBallot: assignAction(({ context }: ProposerStep) => ({
               round: context.round + 1,
               ballot: context.round + 1,
               asked: context.acceptors,
@@ -204,7 +205,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['one value per ballot', 'one value chosen', 'every 2a is safe'],
-    parameters: sharing,
+    parameters: twoProposers,
     scope: noFaults,
   },
   {
@@ -215,12 +216,12 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         learner: {
           guards: {
-            hasPhase2Quorum: ({ context }: Counting) =>
+            hasPhase2Quorum: ({ context }: LearnerStep) =>
               context.counts.reduce((sum, { acceptors }) => sum + acceptors.length, 0) >=
               context.phase2Quorum,
           },
           actions: {
-            learnFromVotes: assignAction(({ context }: Counting) => ({
+            learnFromVotes: assignAction(({ context }: LearnerStep) => ({
               value: context.counts.at(-1)?.value ?? null,
               counts: [],
             })),
@@ -240,7 +241,7 @@ export const bugs: readonly PlantedBug[] = [
       provide: {
         learner: {
           actions: {
-            countVote: assignAction(({ context, event: { ballot, value, from } }: Counting) => {
+            countVote: assignAction(({ context, event: { ballot, value, from } }: LearnerStep) => {
               const before = context.counts.find((count) => count.ballot === ballot);
               const others = context.counts.filter((count) => count.ballot !== ballot);
               const acceptors = [...(before?.acceptors ?? []), from];
@@ -251,7 +252,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['decided is chosen'],
-    parameters: sharing,
+    parameters: twoProposers,
     scope: noFaults,
   },
 ];

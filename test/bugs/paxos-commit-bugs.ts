@@ -16,7 +16,7 @@ export const overMessageSet = variant(paxosCommit as AnySystem, 'over-a-set', {
 
 const noFaults = { crashes: 0 };
 const oneCrash = { crashes: 1 };
-const sized = (
+const clusterOf = (
   participants: number,
   acceptorFailures: number,
   leaders: number,
@@ -28,9 +28,9 @@ const sized = (
   ballots,
   votes: 'yes',
 });
-const smallest = sized(1, 0, 1, 1);
-const twoLeaders = sized(1, 0, 2, 2);
-const threeAcceptors = sized(1, 1, 1, 1);
+const smallest = clusterOf(1, 0, 1, 1);
+const twoLeaders = clusterOf(1, 0, 2, 2);
+const threeAcceptors = clusterOf(1, 1, 1, 1);
 
 interface Acceptor {
   readonly maxBal: number;
@@ -214,7 +214,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement', 'AC3 commit validity', 'durability'],
-    parameters: { ...sized(2, 0, 1, 1), bundled: false },
+    parameters: { ...clusterOf(2, 0, 1, 1), bundled: false },
     scope: noFaults,
   },
   {
@@ -275,8 +275,8 @@ export const rareBugs: readonly PlantedBug[] = [
     source: 'own: force before 1b; a promise that a crash may forget',
     variation: {
       patch: {
-        acceptor: withRules('PHASE_1A', ([above, ...rules]) => [
-          { ...above, actions: ['promise', 'sendPromise', 'forcePromise'] },
+        acceptor: withRules('PHASE_1A', ([higherBallotRule, ...rules]) => [
+          { ...higherBallotRule, actions: ['promise', 'sendPromise', 'forcePromise'] },
           ...rules,
         ]),
       },
@@ -292,7 +292,7 @@ export const rareBugs: readonly PlantedBug[] = [
     source: 'own: a ballot has one value for each instance',
     variation: { provide: { participant: { guards: { hasPromised: () => false } } } },
     breaks: ['one value a ballot'],
-    parameters: { ...sized(2, 1, 1, 0), votes: 'any' },
+    parameters: { ...clusterOf(2, 1, 1, 0), votes: 'any' },
     scope: noFaults,
   },
   {
@@ -315,14 +315,14 @@ export const rareBugs: readonly PlantedBug[] = [
 ];
 
 /** Bugs that need three ballots; the deep suite checks them. */
-export const bugsOfThreeBallots: readonly PlantedBug[] = [
+export const threeBallotBugs: readonly PlantedBug[] = [
   {
     name: 'counts-other-ballots',
     mutation: 'A leader counts promises and votes of whatever ballot.',
     source: 'own: equal-ballot 2b (Gray and Lamport 2006), same ballot for 1b',
     variation: { provide: { leader: { guards: { isCurrent: () => true } } } },
     breaks: ['AC1 agreement', 'durability', 'one value a ballot'],
-    parameters: { ...sized(1, 1, 1, 2), placement: 'leader-is-acceptor' },
+    parameters: { ...clusterOf(1, 1, 1, 2), placement: 'leader-is-acceptor' },
     scope: oneCrash,
     scenario: 'untrue-time-outs',
   },

@@ -9,11 +9,11 @@ describeFoundByChecker(paxosOverSet as AnySystem, bugs, 'paxos/');
 describeFoundByChecker(paxos as AnySystem, bugsUnderLoss, 'paxos/');
 
 describe('the catalogued bugs, each in its minimal scenario', () => {
-  const half = { phase1Quorum: 2, phase2Quorum: 2, mayMiss: true };
+  const halfQuorums = { phase1Quorum: 2, phase2Quorum: 2, mayMiss: true };
   it.each([
     ['ignores-1b-values', { acceptors: 3, ballots: 2 }, { crashes: 0 }],
     ['acceptor-amnesia', { acceptors: 3, ballots: 2 }, { crashes: 1 }],
-    ['half-quorums', { acceptors: 4, ballots: 2, ...half }, { crashes: 0 }],
+    ['half-quorums', { acceptors: 4, ballots: 2, ...halfQuorums }, { crashes: 0 }],
     ['ballot-reuse', { acceptors: 3, proposers: 1 }, { crashes: 1 }],
   ])('%s: %o', (name, parameters, scope) => {
     const bug = bugs.find((bug) => bug.name === name);

@@ -31,14 +31,17 @@ interface Step {
 const assignAction = (change: (step: { context: ViewServerContext }) => object): never =>
   assign(change as never) as never;
 
-const kept = { asked: acknowledgedKept as Property, breaks: [acknowledgedKept.name] };
-const oneStore = { asked: storeLinearizable as Property, breaks: [storeLinearizable.name] };
+const durabilityCheck = { asked: acknowledgedKept as Property, breaks: [acknowledgedKept.name] };
+const linearizabilityCheck = {
+  asked: storeLinearizable as Property,
+  breaks: [storeLinearizable.name],
+};
 
-const two = { servers: 2, clients: 1, operations: 1, patience: 1 };
+const twoServers = { servers: 2, clients: 1, operations: 1, patience: 1 };
 /** s1 and s2 are primary and backup, and one of them is declared dead. */
-const pairWithFailure = { ...two, paired: true, views: 2 };
+const pairWithFailure = { ...twoServers, paired: true, views: 2 };
 /** From the initial state: s1 alone, then with a backup, which then takes over. */
-const risen = { ...two, views: 3 };
+const threeViews = { ...twoServers, views: 3 };
 const noFaults = { crashes: 0 };
 
 const append: PlannedOperation = {
@@ -57,13 +60,13 @@ const inRole =
     withState(config, path === '' ? 'running.role' : `running.role.${path}`, change);
 
 /** A server that is not the primary responds to a request from its own state. */
-const answersItself = [
+const respondsLocally = [
   { guard: 'isAnswered', actions: 'answerAgain' },
   { guard: 'isForgotten' },
   { actions: ['await', 'answerFirst', 'executeFirst'] },
 ];
 
-const transferOfStoreAlone = {
+const storeOnlyTransfer = {
   provide: {
     server: {
       actions: {
@@ -95,7 +98,7 @@ export const bugs: readonly ReplicationBug[] = [
         })),
       },
     },
-    ...kept,
+    ...durabilityCheck,
     parameters: pairWithFailure,
     scope: noFaults,
   },
@@ -114,7 +117,7 @@ export const bugs: readonly ReplicationBug[] = [
         },
       },
     },
-    ...oneStore,
+    ...linearizabilityCheck,
     parameters: { ...pairWithFailure, clients: 2, operations: 3 },
     scope: noFaults,
     operations: [append, getBy('c2')],
@@ -126,10 +129,13 @@ export const bugs: readonly ReplicationBug[] = [
     source: 'MIT 6.824 lab 2: a server that is not the primary rejects requests',
     variation: {
       patch: {
-        server: inRole('', (state) => ({ ...state, on: { ...state.on, REQUEST: answersItself } })),
+        server: inRole('', (state) => ({
+          ...state,
+          on: { ...state.on, REQUEST: respondsLocally },
+        })),
       },
     },
-    ...oneStore,
+    ...linearizabilityCheck,
     parameters: { ...pairWithFailure, clients: 2, operations: 3 },
     scope: noFaults,
     operations: [append, getBy('c2')],
@@ -147,7 +153,7 @@ export const bugs: readonly ReplicationBug[] = [
         })),
       },
     },
-    ...oneStore,
+    ...linearizabilityCheck,
     parameters: { ...pairWithFailure, clients: 2, operations: 3 },
     scope: noFaults,
     operations: [append, getBy('c2')],
@@ -157,8 +163,8 @@ export const bugs: readonly ReplicationBug[] = [
     mutation: 'The view server changes views before the primary has acknowledged the current one.',
     source: 'MIT 6.824 lab 2: the acknowledgement rule',
     variation: { provide: { 'view-server': { guards: { isAcknowledged: () => true } } } },
-    ...kept,
-    parameters: risen,
+    ...durabilityCheck,
+    parameters: threeViews,
     scope: noFaults,
   },
   {
@@ -166,8 +172,8 @@ export const bugs: readonly ReplicationBug[] = [
     mutation: 'The primary begins a view before its backup has the state.',
     source: 'DSLabs lab 2: a primary pings with the view only when it has started',
     variation: { provide: { server: { guards: { hasBackup: () => false } } } },
-    ...kept,
-    parameters: risen,
+    ...durabilityCheck,
+    parameters: threeViews,
     scope: noFaults,
   },
   {
@@ -179,19 +185,19 @@ export const bugs: readonly ReplicationBug[] = [
         'view-server': {
           guards: {
             isAnotherViewDue: ({ context }: { context: ViewServerContext }) =>
-              anyView(context) !== undefined,
+              viewWithAnyPrimary(context) !== undefined,
           },
           actions: {
             beginNextView: assignAction(({ context }) => ({
-              view: anyView(context) ?? context.view,
+              view: viewWithAnyPrimary(context) ?? context.view,
               acknowledged: false,
             })),
           },
         },
       },
     },
-    ...kept,
-    parameters: { ...two, views: 2 },
+    ...durabilityCheck,
+    parameters: { ...twoServers, views: 2 },
     scope: noFaults,
   },
   {
@@ -199,9 +205,9 @@ export const bugs: readonly ReplicationBug[] = [
     isSlow: true,
     mutation: 'The backup gets the store without the deduplication table.',
     source: 'DSLabs lab 2: the state that is transferred is that of the at-most-once application',
-    variation: transferOfStoreAlone,
-    ...oneStore,
-    parameters: { ...risen, operations: 3 },
+    variation: storeOnlyTransfer,
+    ...linearizabilityCheck,
+    parameters: { ...threeViews, operations: 3 },
     scope: noFaults,
     operations: [append, getBy('c1')],
   },
@@ -209,9 +215,9 @@ export const bugs: readonly ReplicationBug[] = [
     name: 'answers-left-behind',
     mutation: 'The same, as it shows when the backup takes over.',
     source: 'DSLabs lab 2: the state that is transferred is that of the at-most-once application',
-    variation: transferOfStoreAlone,
-    ...kept,
-    parameters: risen,
+    variation: storeOnlyTransfer,
+    ...durabilityCheck,
+    parameters: threeViews,
     scope: noFaults,
   },
   {
@@ -230,8 +236,8 @@ export const bugs: readonly ReplicationBug[] = [
         })),
       },
     },
-    ...kept,
-    parameters: risen,
+    ...durabilityCheck,
+    parameters: threeViews,
     scope: noFaults,
   },
   {
@@ -246,7 +252,7 @@ export const bugs: readonly ReplicationBug[] = [
         },
       },
     },
-    ...oneStore,
+    ...linearizabilityCheck,
     parameters: { ...pairWithFailure, operations: 3 },
     scope: noFaults,
     operations: [append, getBy('c1')],
@@ -276,7 +282,10 @@ export const bugs: readonly ReplicationBug[] = [
 ];
 
 /** The next view, with any idle server as primary if no other is left. */
-function anyView({ view, servers }: ViewServerContext): ViewServerContext['view'] | undefined {
+function viewWithAnyPrimary({
+  view,
+  servers,
+}: ViewServerContext): ViewServerContext['view'] | undefined {
   const next = nextView(view, servers);
   const alive = Object.entries(servers).filter(([, { checksLeft }]) => checksLeft > 0);
   const isDead = alive.every(([server]) => server !== view.primary?.server);

@@ -12,7 +12,7 @@ import {
 import { type Config, type PlantedBug, withState } from './planted-bug.ts';
 import {
   abortsInsteadOfElecting,
-  takesSilenceForYes,
+  treatsTimeoutAsYes,
   votesBeforeForce,
 } from './shared-commit-bugs.ts';
 
@@ -21,7 +21,7 @@ const oneCrash = { crashes: 1 };
 /** One participant, which alone is both a commit quorum and an abort quorum. */
 const one = { participants: 1, votes: 'yes', elections: 1 };
 /** Two participants: one suffices to commit, and both are needed to abort. */
-const two = { participants: 2, votes: 'yes', commitQuorum: 1, elections: 1 };
+const twoParticipants = { participants: 2, votes: 'yes', commitQuorum: 1, elections: 1 };
 
 /** The config with quorums that parameter validation would reject. */
 export function withQuorums(
@@ -41,7 +41,7 @@ export const bugs: readonly PlantedBug[] = [
       patch: { participant: (config) => withQuorums(config, { abortQuorum: 1 }) },
     },
     breaks: ['AC1 agreement'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: noCrash,
     scenario: 'partition-minimal',
   },
@@ -72,7 +72,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC3 commit validity', 'AC1 agreement'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: noCrash,
   },
   {
@@ -154,7 +154,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: noCrash,
   },
   {
@@ -168,7 +168,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['decision spreads', 'AC5 termination'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: noCrash,
     scenario: 'partition-minimal',
   },
@@ -188,7 +188,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['decision spreads'],
-    parameters: { ...two, elections: 0 },
+    parameters: { ...twoParticipants, elections: 0 },
     scope: oneCrash,
   },
   {
@@ -196,8 +196,8 @@ export const bugs: readonly PlantedBug[] = [
     mutation:
       'The coordinator sends PRE_COMMIT when the vote timer runs out and nobody has voted no.',
     source: 'own: a timeout mistaken for a yes vote',
-    ...takesSilenceForYes('preCommitting', 'forcePreCommit'),
-    parameters: two,
+    ...treatsTimeoutAsYes('preCommitting', 'forcePreCommit'),
+    parameters: twoParticipants,
     scope: noCrash,
   },
   {
@@ -205,7 +205,7 @@ export const bugs: readonly PlantedBug[] = [
     mutation: 'A participant votes yes before forcing its prepared record.',
     source: 'Gray and Lamport 2006, in three phases with quorums',
     ...votesBeforeForce('participant', 'inDoubt'),
-    parameters: { ...two, elections: 0 },
+    parameters: { ...twoParticipants, elections: 0 },
     scope: oneCrash,
   },
 ];

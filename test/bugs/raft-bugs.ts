@@ -14,7 +14,7 @@ import {
 import { type Config, type PlantedBug, withActions, withState } from './planted-bug.ts';
 
 /** The default parameters of these checks. */
-const three = { servers: 3, commands: 0 };
+const threeServers = { servers: 3, commands: 0 };
 const noCrash = { crashes: 0 };
 const oneCrash = { crashes: 1 };
 
@@ -25,14 +25,14 @@ const actions = (rules: object) => ({ provide: { server: { actions: rules } as R
 const noop = serverSetup.assign({});
 
 /** Swaps two actions wherever the first directly precedes the second. */
-const swapped = (first: string, second: string) => ({
+const swapActions = (first: string, second: string) => ({
   patch: {
     server: (config: Config) =>
       withActions(config, (names) => {
         const at = names.indexOf(first);
         if (at < 0 || !names.includes(second)) return names;
-        const without = names.filter((name) => name !== first);
-        return without.toSpliced(without.indexOf(second) + 1, 0, first);
+        const remaining = names.filter((name) => name !== first);
+        return remaining.toSpliced(remaining.indexOf(second) + 1, 0, first);
       }),
   },
 });
@@ -57,7 +57,7 @@ export const bugs: readonly PlantedBug[] = [
       durable: { ...durable, term: 0, votedFor: null },
     })),
     breaks: ['election safety'],
-    parameters: { ...three, terms: 1, standing: 's1,s2' },
+    parameters: { ...threeServers, terms: 1, standing: 's1,s2' },
     scope: oneCrash,
   },
   {
@@ -69,16 +69,16 @@ export const bugs: readonly PlantedBug[] = [
       durable: { ...durable, votedFor: null },
     })),
     breaks: ['election safety'],
-    parameters: { ...three, terms: 1, standing: 's1,s2' },
+    parameters: { ...threeServers, terms: 1, standing: 's1,s2' },
     scope: oneCrash,
   },
   {
     name: 'vote-before-force',
     mutation: 'A vote is sent before it is on the disk.',
     source: 'own: force before send',
-    variation: swapped('forceState', 'grantVote'),
+    variation: swapActions('forceState', 'grantVote'),
     breaks: ['election safety'],
-    parameters: { ...three, terms: 1, standing: 's1,s2' },
+    parameters: { ...threeServers, terms: 1, standing: 's1,s2' },
     scope: oneCrash,
   },
   {
@@ -87,7 +87,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'xraft #33, little-raft #44',
     variation: guards({ isVoteOfThisTerm: () => true }),
     breaks: ['election safety'],
-    parameters: { ...three, standing: 's1 s1,s3' },
+    parameters: { ...threeServers, standing: 's1 s1,s3' },
     scope: noCrash,
   },
   {
@@ -100,7 +100,7 @@ export const bugs: readonly PlantedBug[] = [
       })),
     }),
     breaks: ['election safety'],
-    parameters: { ...three, servers: 4, terms: 1, standing: 's1,s2' },
+    parameters: { ...threeServers, servers: 4, terms: 1, standing: 's1,s2' },
     scope: noCrash,
   },
   {
@@ -111,7 +111,7 @@ export const bugs: readonly PlantedBug[] = [
       hasMajority: ({ context: { votes, servers } }) => 2 * votes.length >= servers.length,
     }),
     breaks: ['election safety'],
-    parameters: { ...three, servers: 2, terms: 1, standing: 's1,s2' },
+    parameters: { ...threeServers, servers: 2, terms: 1, standing: 's1,s2' },
     scope: noCrash,
   },
   {
@@ -120,7 +120,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: paper 5.2, one vote a term',
     variation: guards({ hasVoteLeft: () => true }),
     breaks: ['election safety'],
-    parameters: { ...three, terms: 1, standing: 's1,s2' },
+    parameters: { ...threeServers, terms: 1, standing: 's1,s2' },
     scope: noCrash,
   },
   {
@@ -129,7 +129,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'paper 5.4.1',
     variation: guards({ isUpToDate: ({ event }) => event.type === 'RequestVote' }),
     breaks: ['leader completeness'],
-    parameters: { ...three, logs: '1 1 -', standing: '- s1 s3', terms: 3 },
+    parameters: { ...threeServers, logs: '1 1 -', standing: '- s1 s3', terms: 3 },
     scope: noCrash,
   },
   {
@@ -141,7 +141,7 @@ export const bugs: readonly PlantedBug[] = [
         event.type === 'RequestVote' && event.last.index >= lastIndex(context.log),
     }),
     breaks: ['leader completeness'],
-    parameters: { ...three, logs: '- - 1.1', standing: '- s1 s3', terms: 3 },
+    parameters: { ...threeServers, logs: '- - 1.1', standing: '- s1 s3', terms: 3 },
     scope: noCrash,
   },
   {
@@ -151,13 +151,13 @@ export const bugs: readonly PlantedBug[] = [
     variation: guards({
       isUpToDate: ({ context, event }) => {
         if (event.type !== 'RequestVote') return false;
-        const own = lastPosition(context.log);
-        if (event.last.term !== own.term) return event.last.term > own.term;
-        return event.last.index > own.index;
+        const localLast = lastPosition(context.log);
+        if (event.last.term !== localLast.term) return event.last.term > localLast.term;
+        return event.last.index > localLast.index;
       },
     }),
     breaks: ['progress'],
-    parameters: { ...three, terms: 1, standing: '' },
+    parameters: { ...threeServers, terms: 1, standing: '' },
     scope: noCrash,
   },
   {
@@ -169,7 +169,7 @@ export const bugs: readonly PlantedBug[] = [
         event.type === 'AppendEntries' && lastIndex(log) >= event.previous.index,
     }),
     breaks: ['log matching'],
-    parameters: { ...three, logs: '2 1 -', standing: '- - s1', terms: 3 },
+    parameters: { ...threeServers, logs: '2 1 -', standing: '- - s1', terms: 3 },
     scope: noCrash,
   },
   {
@@ -178,16 +178,16 @@ export const bugs: readonly PlantedBug[] = [
     source: 'mofa PR 1151; a third log shows the mismatch',
     variation: actions({ truncateConflict: noop }),
     breaks: ['log matching'],
-    parameters: { ...three, logs: '2 1.1.1 1.1.1', standing: '- - s1', terms: 3 },
+    parameters: { ...threeServers, logs: '2 1.1.1 1.1.1', standing: '- - s1', terms: 3 },
     scope: noCrash,
   },
   {
     name: 'acknowledges-before-force',
     mutation: 'A follower acknowledges entries that are not on its disk.',
     source: 'own: force before send',
-    variation: swapped('forceEntries', 'acknowledge'),
+    variation: swapActions('forceEntries', 'acknowledge'),
     breaks: ['durability'],
-    parameters: { ...three, terms: 1, standing: 's1' },
+    parameters: { ...threeServers, terms: 1, standing: 's1' },
     scope: noCrash,
   },
   {
@@ -204,7 +204,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['durability'],
-    parameters: { ...three, terms: 1, standing: 's1' },
+    parameters: { ...threeServers, terms: 1, standing: 's1' },
     scope: noCrash,
   },
   {
@@ -215,7 +215,7 @@ export const bugs: readonly PlantedBug[] = [
       advanceCommit: serverSetup.assign(({ context }) => ({ commit: lastIndex(context.log) })),
     }),
     breaks: ['durability'],
-    parameters: { ...three, terms: 1, standing: 's1', commands: 1 },
+    parameters: { ...threeServers, terms: 1, standing: 's1', commands: 1 },
     scope: noCrash,
   },
   {
@@ -239,7 +239,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['durability'],
-    parameters: { ...three, terms: 1, standing: 's1' },
+    parameters: { ...threeServers, terms: 1, standing: 's1' },
     scope: noCrash,
   },
   {
@@ -248,7 +248,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: paper 5.3, nextIndex',
     variation: actions({ backUp: noop }),
     breaks: ['progress'],
-    parameters: { ...three, servers: 2, logs: '1 -', standing: '' },
+    parameters: { ...threeServers, servers: 2, logs: '1 -', standing: '' },
     scope: noCrash,
   },
   {
@@ -265,7 +265,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['progress'],
-    parameters: { ...three, servers: 2, standing: '' },
+    parameters: { ...threeServers, servers: 2, standing: '' },
     scope: noCrash,
   },
 ];
@@ -279,6 +279,6 @@ export const commitAnyTerm: PlantedBug = {
     isOfOwnTerm: ({ context }) => majorityIndex(context) > context.commit,
   }),
   breaks: ['leader completeness', 'state machine safety'],
-  parameters: { ...three, logs: '1 - 2', standing: '- - s1 s3', terms: 4, batch: 1 },
+  parameters: { ...threeServers, logs: '1 - 2', standing: '- - s1 s3', terms: 4, batch: 1 },
   scope: noCrash,
 };

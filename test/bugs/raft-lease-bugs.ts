@@ -27,19 +27,19 @@ const operations = [
   ...Array.from({ length: 90 }, () => ({ process: 'c1', operation: get, afterMs: 3 })),
 ] as const;
 
-const bothWays = (a: string, b: string): readonly (readonly [string, string])[] => [
+const bidirectional = (a: string, b: string): readonly (readonly [string, string])[] => [
   [a, b],
   [b, a],
 ];
 /** Only s2 and c2 cannot receive from s1, so s2 starts an election while s3 still follows s1. */
-const deaf = {
+const partialPartition = {
   fault: 'partition',
-  links: [...bothWays('s1', 's2'), ...bothWays('s1', 'c2')],
+  links: [...bidirectional('s1', 's2'), ...bidirectional('s1', 'c2')],
   atMs: 256,
   forMs: 400,
 } as const;
 /** s3 acknowledges the heartbeat of 403 ms at 404 ms, and receives the vote request of s2 at 405 ms. */
-const perfect = { standing: `s1 s2${' s1,s2,s3'.repeat(10)}`, driftPercent: 0 };
+const noDrift = { standing: `s1 s2${' s1,s2,s3'.repeat(10)}`, driftPercent: 0 };
 
 export const leaseBugs: readonly LeaseBug[] = [
   {
@@ -62,7 +62,7 @@ export const leaseBugs: readonly LeaseBug[] = [
     }),
     run: {
       scenario: 'quick',
-      parameters: { ...perfect, servers: 5, standing: 's1 s3 s4' },
+      parameters: { ...noDrift, servers: 5, standing: 's1 s3 s4' },
       operations,
       faults: [{ fault: 'partition', groups: [['s1', 's2', 'c1']], atMs: 256, forMs: 600 }],
     },
@@ -72,7 +72,7 @@ export const leaseBugs: readonly LeaseBug[] = [
     mutation: 'A server with a live leader still votes for another candidate.',
     source: 'own: the assumption behind a lease (dissertation 4.2.3)',
     variation: guards({ ignoresCandidates: () => false }),
-    run: { scenario: 'quick', parameters: perfect, operations, faults: [deaf] },
+    run: { scenario: 'quick', parameters: noDrift, operations, faults: [partialPartition] },
   },
   {
     name: 'promise-forgotten-by-crash',
@@ -88,9 +88,9 @@ export const leaseBugs: readonly LeaseBug[] = [
     },
     run: {
       scenario: 'quick',
-      parameters: perfect,
+      parameters: noDrift,
       operations,
-      faults: [deaf, { fault: 'crash', node: 's3', atMs: 404.3, forMs: 0.4 }],
+      faults: [partialPartition, { fault: 'crash', node: 's3', atMs: 404.3, forMs: 0.4 }],
     },
   },
 ];

@@ -25,7 +25,7 @@ const rules = (
   guards: Readonly<Record<string, (observed: RuleArgs) => boolean>>,
   actions: object = {},
 ) => ({ provide: { server: { guards, actions } as Rules } }) as const;
-const without = (...removed: readonly string[]) => ({
+const withoutActions = (...removed: readonly string[]) => ({
   patch: {
     server: (config: Config) =>
       withActions(config, (names) => names.filter((name) => !removed.includes(name))),
@@ -33,7 +33,7 @@ const without = (...removed: readonly string[]) => ({
 });
 
 /** Counts elections and commits in a configuration other than the newest one. */
-const countedIn = (votersOf: (context: ServerContext) => readonly Voters[]) => {
+const withQuorumOf = (votersOf: (context: ServerContext) => readonly Voters[]) => {
   const highest = (context: ServerContext): number =>
     Math.max(
       ...votersOf(context).map((voters) =>
@@ -52,7 +52,7 @@ const countedIn = (votersOf: (context: ServerContext) => readonly Voters[]) => {
 };
 
 /** The newest configuration that is known to be committed. */
-const committed = ({ log, servers, commit }: ServerContext): Voters => {
+const committedVoters = ({ log, servers, commit }: ServerContext): Voters => {
   let { voters, index } = newestConfiguration(log, servers);
   while (index > commit) ({ voters, index } = configurationBefore(log, servers, index));
   return voters;
@@ -60,7 +60,7 @@ const committed = ({ log, servers, commit }: ServerContext): Voters => {
 
 const noCrash = { crashes: 0 };
 /** Two successive leaders, unless a configuration names the candidates. */
-const inTurn = { standing: 's1 s2' };
+const successiveLeaders = { standing: 's1 s2' };
 /** s1 has removed s4 only in its own log; s3 leads next and removes s1; then s1 is a candidate again. */
 const twoRemovals = {
   servers: 4,
@@ -70,7 +70,7 @@ const twoRemovals = {
   standing: '- s3 s1',
   terms: 3,
 };
-const joint = { ...inTurn, servers: 2, members: 1, orders: 's1:=s2' };
+const joint = { ...successiveLeaders, servers: 2, members: 1, orders: 's1:=s2' };
 const jointLeft = {
   servers: 3,
   members: 3,
@@ -78,7 +78,7 @@ const jointLeft = {
   standing: '- s1 s2',
   terms: 3,
 };
-const transfer = { ...inTurn, servers: 2, members: 2, orders: 's1:>s2' };
+const transfer = { ...successiveLeaders, servers: 2, members: 2, orders: 's1:>s2' };
 
 export const bugs: readonly PlantedBug[] = [
   {
@@ -88,14 +88,14 @@ export const bugs: readonly PlantedBug[] = [
     variation: {
       provide: {
         server: {
-          ...countedIn((context) => [committed(context)]),
+          ...withQuorumOf((context) => [committedVoters(context)]),
           guards: {
-            ...countedIn((context) => [committed(context)]).guards,
+            ...withQuorumOf((context) => [committedVoters(context)]).guards,
             isConfigurationCommitted: () => true,
             isRemoved: () => false,
           },
           actions: {
-            ...countedIn((context) => [committed(context)]).actions,
+            ...withQuorumOf((context) => [committedVoters(context)]).actions,
             requestVotes: serverSetup.emit(({ context: { self, servers, term, log } }) =>
               send(
                 servers.filter((server) => server !== self),
@@ -127,7 +127,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'etcd joint_vote.txt; from {s1} to {s2}',
     variation: {
       provide: {
-        server: countedIn((context) =>
+        server: withQuorumOf((context) =>
           configurationOf(context).voters.map((set) => [set]),
         ) as Rules,
       },
@@ -142,7 +142,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: paper 6, separate majorities of both',
     variation: {
       provide: {
-        server: countedIn((context) => [configurationOf(context).voters.slice(-1)]) as Rules,
+        server: withQuorumOf((context) => [configurationOf(context).voters.slice(-1)]) as Rules,
       },
     },
     breaks: ['election safety'],
@@ -197,7 +197,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'transfer-never-given-up',
     mutation: 'A leader whose transfer fails never accepts requests again.',
     source: 'own: dissertation 3.10, abort after an election timeout',
-    variation: without('watchTransfer'),
+    variation: withoutActions('watchTransfer'),
     breaks: ['orders end'],
     parameters: { ...transfer, terms: 1, standing: 's1' },
     scope: noCrash,
@@ -208,7 +208,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: dissertation 4.2.2',
     variation: {
       provide: {
-        server: countedIn((context) => [
+        server: withQuorumOf((context) => [
           configurationOf(context).voters.map((set) => [...new Set([context.self, ...set])]),
           configurationOf(context).voters.map((set) => [
             context.self,
@@ -320,7 +320,7 @@ export const largeBugs: readonly PlantedBug[] = [
     source: 'own: dissertation 4.2.1, non-voting members',
     variation: {
       provide: {
-        server: countedIn(({ servers, change }) => [
+        server: withQuorumOf(({ servers, change }) => [
           [servers],
           ...(change === null ? [] : [[[...servers.slice(1), ...change.newcomers]]]),
         ]) as Rules,

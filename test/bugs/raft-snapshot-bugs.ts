@@ -18,7 +18,7 @@ const rules = (
 
 const noCrash = { crashes: 0 };
 /** s3 lacks an entry that s1 and s2 have. It is sent once as a log entry and once in a snapshot. */
-const lackingOne = {
+const laggingFollower = {
   servers: 3,
   snapshotEvery: 2,
   logs: '1 1 -',
@@ -50,7 +50,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'camunda #6092, hashicorp PR 704',
     variation: rules({ hasLastOfSnapshot: () => false }),
     breaks: ['durability'],
-    parameters: lackingOne,
+    parameters: laggingFollower,
     scope: noCrash,
   },
   {
@@ -66,7 +66,7 @@ export const bugs: readonly PlantedBug[] = [
       { refuseAppend: deleteConflict },
     ),
     breaks: ['durability'],
-    parameters: lackingOne,
+    parameters: laggingFollower,
     scope: noCrash,
   },
   {

@@ -78,7 +78,7 @@ export const forgetsTheVote = (machine: string): SharedBug => ({
 });
 
 /** An in-doubt participant responds to an inquiry with a guess. */
-export const answersAbortInDoubt = (machine: string): SharedBug => ({
+export const repliesAbortInDoubt = (machine: string): SharedBug => ({
   variation: {
     patch: {
       [machine]: (config) =>
@@ -110,7 +110,7 @@ export const reopens = (
 });
 
 /** The coordinator proceeds once a majority has voted yes. */
-export const mostAreEnough: SharedBug = {
+export const majoritySuffices: SharedBug = {
   variation: {
     provide: {
       coordinator: {
@@ -125,7 +125,7 @@ export const mostAreEnough: SharedBug = {
 };
 
 /** The coordinator treats missing votes as yes votes after a timeout. */
-export const takesSilenceForYes = (
+export const treatsTimeoutAsYes = (
   target: string,
   actions: string | readonly string[],
 ): SharedBug => ({

@@ -23,27 +23,27 @@ function keyRead({ event }: Step): string | undefined {
 }
 
 /** The value of the key in one server's state machine. */
-function textAt({ state }: ServerContext, key: string): string {
-  const { state: texts } = state as { readonly state: Readonly<Record<string, string>> };
-  return texts[key] ?? '';
+function valueAt({ state }: ServerContext, key: string): string {
+  const { state: values } = state as { readonly state: Readonly<Record<string, string>> };
+  return values[key] ?? '';
 }
 
 const owner = ({ maxBal, servers }: ServerContext): string | undefined =>
   maxBal === 0 ? undefined : servers[(maxBal - 1) % servers.length];
 
-/** Serves reads from the local state of any server for which `may` is true, bypassing the log. */
-const localReads = (may: (context: ServerContext) => boolean) => ({
+/** Serves reads from the local state of any server for which `canRead` is true, bypassing the log. */
+const localReads = (canRead: (context: ServerContext) => boolean) => ({
   provide: {
     server: {
       guards: {
-        isApplied: (step: Step) => keyRead(step) !== undefined && may(step.context),
+        isApplied: (step: Step) => keyRead(step) !== undefined && canRead(step.context),
       },
       actions: {
         replyAgain: emit((({ context, event }: Step) =>
           send(event.type === 'REQUEST' ? event.from : [], {
             type: 'REPLY',
             command: event.type === 'REQUEST' ? event.command : null,
-            result: textAt(context, keyRead({ context, event }) ?? ''),
+            result: valueAt(context, keyRead({ context, event }) ?? ''),
           })) as never) as never,
       },
     },

@@ -6,8 +6,8 @@ import { assign } from 'xstate';
 import { type PlantedBug, withState } from './planted-bug.ts';
 import {
   abortsInsteadOfElecting,
-  mostAreEnough,
-  takesSilenceForYes,
+  majoritySuffices,
+  treatsTimeoutAsYes,
   votesBeforeForce,
 } from './shared-commit-bugs.ts';
 
@@ -15,7 +15,7 @@ const noFaults = { crashes: 0, duplication: false };
 const oneCrash = { crashes: 1, duplication: false };
 const twoCrashes = { crashes: 2, duplication: false };
 const one = { participants: 1, votes: 'yes' };
-const two = { participants: 2, votes: 'yes' };
+const twoParticipants = { participants: 2, votes: 'yes' };
 
 interface Standing {
   readonly epoch: number;
@@ -64,7 +64,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: rule 5 without the responses',
     variation: { provide: { participant: { guards: { allAnswered: () => true } } } },
     breaks: ['AC1 agreement'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: twoCrashes,
     scenario: 'one-pre-committed',
   },
@@ -110,7 +110,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: rule 6; the live sites have continued without it',
     variation: { provide: { participant: { guards: { isSenior: () => true } } } },
     breaks: ['AC1 agreement'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: oneCrash,
   },
   {
@@ -131,7 +131,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: oneCrash,
   },
   {
@@ -164,7 +164,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC5 termination', 'non-blocking'],
-    parameters: two,
+    parameters: twoParticipants,
     scope: oneCrash,
   },
   {
@@ -172,7 +172,7 @@ export const bugs: readonly PlantedBug[] = [
     mutation: 'A participant votes yes before forcing its prepared record.',
     source: 'Gray and Lamport 2006, in three phases',
     ...votesBeforeForce('participant', 'inDoubt'),
-    parameters: two,
+    parameters: twoParticipants,
     scope: oneCrash,
   },
   {
@@ -180,15 +180,15 @@ export const bugs: readonly PlantedBug[] = [
     mutation:
       'The coordinator sends PRE_COMMIT when the vote timer runs out and nobody has voted no.',
     source: 'own: a timeout mistaken for a yes vote',
-    ...takesSilenceForYes('preCommitting', 'awaitEveryone'),
-    parameters: two,
+    ...treatsTimeoutAsYes('preCommitting', 'awaitEveryone'),
+    parameters: twoParticipants,
     scope: oneCrash,
   },
   {
     name: 'majority-pre-commits',
     mutation: 'The coordinator sends PRE_COMMIT when most participants voted yes.',
     source: 'own: a quorum where unanimity is needed',
-    ...mostAreEnough,
+    ...majoritySuffices,
     parameters: { participants: 3, votes: 'any' },
     scope: noFaults,
   },

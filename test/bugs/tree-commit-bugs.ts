@@ -2,17 +2,17 @@
 import { and, not } from 'xstate';
 import { type PlantedBug, withState } from './planted-bug.ts';
 import {
-  answersAbortInDoubt,
   decidesAlone,
   doesNotForceCommit,
   forgetsTheVote,
   noFaults,
   oneCrash,
   reopens,
+  repliesAbortInDoubt,
 } from './shared-commit-bugs.ts';
 
 /** A chain of three levels: the coordinator, its child and its grandchild. */
-const deep = { participants: 2, fanOut: 1 };
+const threeLevels = { participants: 2, fanOut: 1 };
 
 export const bugs: readonly PlantedBug[] = [
   {
@@ -36,7 +36,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC3 commit validity', 'AC1 agreement'],
-    parameters: { ...deep, votes: 'any' },
+    parameters: { ...threeLevels, votes: 'any' },
     scope: noFaults,
   },
   {
@@ -65,15 +65,15 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC3 commit validity', 'AC1 agreement'],
-    parameters: { ...deep, votes: 'any' },
+    parameters: { ...threeLevels, votes: 'any' },
     scope: noFaults,
   },
   {
     name: 'parent-answers-abort',
     mutation: 'An inner site that is in doubt itself answers a child in doubt with abort.',
     source: 'own: a guessed response',
-    ...answersAbortInDoubt('site'),
-    parameters: { ...deep, votes: 'yes' },
+    ...repliesAbortInDoubt('site'),
+    parameters: { ...threeLevels, votes: 'yes' },
     scope: noFaults,
   },
   {
@@ -81,7 +81,7 @@ export const bugs: readonly PlantedBug[] = [
     mutation: 'A site that voted yes aborts by itself when the decision is slow.',
     source: 'Bernstein, Hadzilacos and Goodman 7.4, in a tree',
     ...decidesAlone('site'),
-    parameters: { ...deep, votes: 'yes' },
+    parameters: { ...threeLevels, votes: 'yes' },
     scope: noFaults,
   },
   {
@@ -134,10 +134,10 @@ export const bugs: readonly PlantedBug[] = [
     variation: {
       patch: {
         site: (config) => {
-          const quiet = withState(config, 'prepared', ({ after: _, ...state }) => state);
+          const withoutTimeout = withState(config, 'prepared', ({ after: _, ...state }) => state);
           return ['committed.telling', 'aborted.telling'].reduce(
             (changed, path) => withState(changed, path, ({ after: _, ...state }) => state),
-            quiet,
+            withoutTimeout,
           );
         },
       },

@@ -6,15 +6,15 @@ import { emit } from 'xstate';
 import { mark } from '../../src/index.ts';
 import { type PlantedBug, withState } from './planted-bug.ts';
 import {
-  answersAbortInDoubt,
   decidesAlone,
   doesNotForceCommit,
   forgetsTheVote,
-  mostAreEnough,
+  majoritySuffices,
   noFaults,
   oneCrash,
   reopens,
-  takesSilenceForYes,
+  repliesAbortInDoubt,
+  treatsTimeoutAsYes,
   votesBeforeForce,
 } from './shared-commit-bugs.ts';
 
@@ -101,7 +101,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'majority-commits',
     mutation: 'The coordinator commits when most participants voted yes.',
     source: 'own: a quorum where unanimity is needed',
-    ...mostAreEnough,
+    ...majoritySuffices,
     parameters: { participants: 3, votes: 'any' },
     scope: noFaults,
   },
@@ -109,7 +109,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'silence-is-consent',
     mutation: 'The coordinator commits when the vote timer runs out and nobody has voted no.',
     source: 'own: a timeout mistaken for a yes vote',
-    ...takesSilenceForYes('committing', [
+    ...treatsTimeoutAsYes('committing', [
       'awaitEveryone',
       'forceCommit',
       'markCommit',
@@ -160,7 +160,7 @@ export const bugs: readonly PlantedBug[] = [
     name: 'uncertain-peer-answers-abort',
     mutation: 'A participant in doubt answers the inquiry of a peer with abort.',
     source: 'own: cooperative termination that guesses',
-    ...answersAbortInDoubt('participant'),
+    ...repliesAbortInDoubt('participant'),
     parameters: { participants: 2, votes: 'yes', cooperative: true },
     scope: noFaults,
   },

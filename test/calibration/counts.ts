@@ -18,7 +18,7 @@ export interface PublishedCounts {
 }
 
 /** The counts of the same model with other rules or another size. */
-export interface FurtherCounts
+export interface AdditionalCounts
   extends Pick<PublishedCounts, 'id' | 'distinct' | 'generated' | 'depth'> {
   readonly sameAs: string;
   readonly differences: string;
@@ -30,8 +30,9 @@ function data(name: string): unknown {
 
 export const published = data('state-counts.json') as readonly PublishedCounts[];
 
-export const further = (data('more-counts.json') as { readonly rows: readonly FurtherCounts[] })
-  .rows;
+export const additional = (
+  data('more-counts.json') as { readonly rows: readonly AdditionalCounts[] }
+).rows;
 
 /** The row of that id. */
 export function rowOf<R extends { readonly id: string }>(all: readonly R[], id: string): R {

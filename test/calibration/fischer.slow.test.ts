@@ -38,11 +38,11 @@ describe('Fischer’s mutual exclusion under timed timing', () => {
   });
 
   test('drift of a shared clock requires exactly one more tick of waiting', () => {
-    const ask = (wait: number, drift: string) =>
+    const checkFischer = (wait: number, drift: string) =>
       check(fischer, { parameters: { write: 2, wait }, scope: { drift } }).verdict;
     // The clock can jump from 1 to 3 in one tick, so a write that is due at 2 happens at 3.
-    expect(['1/4', '1/2'].map((drift) => ask(3, drift))).toEqual(['violated', 'violated']);
-    expect(['1/4', '1/2'].map((drift) => ask(4, drift))).toEqual(['holds', 'holds']);
+    expect(['1/4', '1/2'].map((drift) => checkFischer(3, drift))).toEqual(['violated', 'violated']);
+    expect(['1/4', '1/2'].map((drift) => checkFischer(4, drift))).toEqual(['holds', 'holds']);
   });
 
   test('its counterexample is a run file with times, which a replay accepts', () => {

@@ -16,7 +16,7 @@ import {
 import * as calibration from '../../src/protocols/calibration/index.ts';
 import { builtInSystem } from '../../src/protocols/index.ts';
 import { isFull } from '../sizes.ts';
-import { further, published, rowOf } from './counts.ts';
+import { additional, published, rowOf } from './counts.ts';
 import { rows } from './rows.ts';
 
 function namesOf(
@@ -29,7 +29,9 @@ function namesOf(
 describe('published counts', () => {
   for (const { id, system, parameters, violated = [], open = [] } of rows) {
     const row = rowOf(published, id);
-    const also = further.find(({ sameAs, differences }) => sameAs === id && differences === 'none');
+    const equivalent = additional.find(
+      ({ sameAs, differences }) => sameAs === id && differences === 'none',
+    );
     test.skipIf(!isFull && row.distinct > 100_000)(
       `${id}: ${row.distinct} states of ${system.name}, ${row.configuration}`,
       () => {
@@ -37,8 +39,8 @@ describe('published counts', () => {
         const { distinct, generated, depth, levels } = result;
         expect({ distinct, generated, depth, levels }).toEqual({
           distinct: row.distinct,
-          generated: row.generated ?? also?.generated ?? generated,
-          depth: row.depth ?? also?.depth ?? depth,
+          generated: row.generated ?? equivalent?.generated ?? generated,
+          depth: row.depth ?? equivalent?.depth ?? depth,
           levels: row.statesPerLevel ?? levels,
         });
         expect([result.complete, result.reduced]).toEqual([true, false]);
@@ -76,7 +78,7 @@ const others: Readonly<
 };
 
 describe('counts of the same models under other rules', () => {
-  for (const { id, sameAs, differences, ...row } of further) {
+  for (const { id, sameAs, differences, ...row } of additional) {
     if (differences === 'none') continue;
     test.skipIf(!isFull && row.distinct > 100_000)(
       `${id}: ${row.distinct} states; as ${sameAs}, but ${differences}`,
@@ -104,7 +106,7 @@ describe('a model with a broken rule is caught', () => {
   }
 
   test('a server that votes twice in a term causes two leaders in that term', () => {
-    const forgetful = variant(raftElection, 'votes-twice', {
+    const votesTwice = variant(raftElection, 'votes-twice', {
       provide: {
         'election-server': {
           guards: {
@@ -114,10 +116,10 @@ describe('a model with a broken rule is caught', () => {
         },
       },
     });
-    const file = counterexample(check(forgetful), 'election safety');
+    const file = counterexample(check(votesTwice), 'election safety');
     // Two timeouts, two granted votes for each candidate's majority, and two elections.
     expect(file.decisions).toHaveLength(8);
-    expect(replay(forgetful, file)).toMatchObject({ same: true, violated: ['election safety'] });
+    expect(replay(votesTwice, file)).toMatchObject({ same: true, violated: ['election safety'] });
   });
 
   test('a register with a copy on each of two servers is not linearizable', () => {
@@ -134,7 +136,7 @@ describe('a model with a broken rule is caught', () => {
   });
 
   test('a participant that commits on a prepare request violates consistency on lossy queues', () => {
-    const selfish = variant(calibration.twoPhaseMessages, 'selfish', {
+    const broken = variant(calibration.twoPhaseMessages, 'selfish', {
       patch: {
         'voting-participant': (config) => ({
           ...config,
@@ -145,7 +147,7 @@ describe('a model with a broken rule is caught', () => {
         }),
       },
     });
-    const file = counterexample(check(selfish, { parameters: { participants: 2 } }), 'consistency');
-    expect(replay(selfish, file).same).toBe(true);
+    const file = counterexample(check(broken, { parameters: { participants: 2 } }), 'consistency');
+    expect(replay(broken, file).same).toBe(true);
   });
 });

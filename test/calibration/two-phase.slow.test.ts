@@ -7,13 +7,13 @@ import { published, rowOf } from './counts.ts';
 import { evaluate } from './formula.ts';
 
 test('other sizes follow the closed form', () => {
-  const closed = rowOf(published, 'two-phase-rm3').closedForm;
-  if (closed === undefined) throw new Error('state-counts.json holds no closed form');
+  const closedForm = rowOf(published, 'two-phase-rm3').closedForm;
+  if (closedForm === undefined) throw new Error('state-counts.json holds no closed form');
   for (const n of [1, 4, 6])
     expect(check(abstractTwoPhaseCommit, { parameters: { participants: n } })).toMatchObject({
-      distinct: evaluate(closed.distinct, { n }),
-      generated: evaluate(closed.generated, { n }),
-      depth: evaluate(closed.depth, { n }),
+      distinct: evaluate(closedForm.distinct, { n }),
+      generated: evaluate(closedForm.generated, { n }),
+      depth: evaluate(closedForm.depth, { n }),
     });
 });
 

@@ -30,7 +30,7 @@ import { recipes, systemOf } from './random-systems.ts';
 const limit = 120;
 const runs = 120;
 
-interface Walked {
+interface RandomWalk {
   readonly decisions: readonly Decision[];
   readonly start: number;
   readonly state: State;
@@ -41,19 +41,19 @@ function walk(
   system: AnySystem,
   input: Readonly<Record<string, unknown>>,
   draws: readonly number[],
-): Walked | undefined {
+): RandomWalk | undefined {
   const instance = instantiate(system);
   const timing = instance.timing as UntimedTiming;
   const { copies, ...scope } = fullScope(input, system.scope ?? {}, instance.network);
-  const many = { crashes: 3, restarts: 3, partitions: 2, diskLosses: 2, lostForces: 2 };
+  const looseBounds = { crashes: 3, restarts: 3, partitions: 2, diskLosses: 2, lostForces: 2 };
   const start = (draws[0] ?? 0) % instance.starts.length;
   let { state } = initialState(instance, { copies, start });
   const decisions: Decision[] = [];
   const isOver = (): boolean => openImmediateChoices(instance, state).length === 0;
   for (let step = 0; step < draws.length || !isOver(); step++) {
-    const config = { scope: { ...scope, copies, ...many }, timing };
-    const possible = enabledDecisions(instance, state, config);
-    const decision = possible[(draws[step % draws.length] ?? 0) % possible.length];
+    const config = { scope: { ...scope, copies, ...looseBounds }, timing };
+    const enabled = enabledDecisions(instance, state, config);
+    const decision = enabled[(draws[step % draws.length] ?? 0) % enabled.length];
     if (decision === undefined) break;
     ({ state } = apply(instance, state, decision, { copies }));
     decisions.push(decision);
@@ -75,18 +75,18 @@ describe('a check that starts after a prefix', () => {
         (recipe, draws) => {
           const system = systemOf(recipe);
           const { scope } = recipe;
-          const past = walk(system, scope, draws);
-          const naive = past && naiveCheck(system, scope, limit, past.state);
-          if (past === undefined || naive === undefined) return;
+          const prefix = walk(system, scope, draws);
+          const naive = prefix && naiveCheck(system, scope, limit, prefix.state);
+          if (prefix === undefined || naive === undefined) return;
           compared++;
-          if (past.state.cuts.length > 0) observed.cuts++;
-          if (past.state.faults.crashes > scope.crashes) observed.crashes++;
+          if (prefix.state.cuts.length > 0) observed.cuts++;
+          if (prefix.state.faults.crashes > scope.crashes) observed.crashes++;
           const fast = check(system, {
             scope,
             reduce: false,
             stopAtViolation: false,
             maxStates: 2 * limit,
-            after: past,
+            after: prefix,
           });
           expect(fast.complete).toBe(true);
           expect([fast.distinct, fast.generated, fast.depth, fast.outside]).toEqual([
@@ -109,18 +109,18 @@ describe('a check that starts after a prefix', () => {
             observed[isFound ? 'violated' : 'held']++;
             if (!isFound) continue;
             const file = counterexample as RunFile;
-            expect(file.decisions.slice(0, past.decisions.length)).toEqual(
-              past.decisions.map((decision) => ({ decision })),
+            expect(file.decisions.slice(0, prefix.decisions.length)).toEqual(
+              prefix.decisions.map((decision) => ({ decision })),
             );
             const steps = file.decisions
-              .slice(past.decisions.length)
+              .slice(prefix.decisions.length)
               .filter(({ decision }) => !(recipe.immediate && decision.type === 'choose'));
             const expected = (naive.found[name] ?? -1) + (kind === 'transition' ? 1 : 0);
             expect([name, steps.length]).toEqual([name, expected]);
             expect(replay(system, file).same).toBe(true);
           }
           // The reduction changes no verdict here either.
-          const reduced = check(system, { scope, stopAtViolation: false, after: past });
+          const reduced = check(system, { scope, stopAtViolation: false, after: prefix });
           expect(reduced.properties.map(({ verdict }) => verdict)).toEqual(
             fast.properties.map(({ verdict }) => verdict),
           );
@@ -154,7 +154,7 @@ describe('a check that starts after a prefix', () => {
 });
 
 /** A process sends one request and may then idle forever; it never returns to `asking`. */
-function pilgrim(property: Property): AnySystem {
+function idlingSystem(property: Property): AnySystem {
   const machine = createMachine({
     id: 'pilgrim',
     initial: 'asking',
@@ -199,7 +199,7 @@ describe('liveness obligations that the prefix has opened or discharged', () => 
     ['a question that was answered', leadsTo('answer', isIn('asking'), isIn('waiting')), 'holds'],
     ['a goal that has to come again', infinitelyOften('waits', isIn('waiting')), 'violated'],
   ] as const)('%s', (_, property, verdict) => {
-    const system = pilgrim(property as unknown as Property);
+    const system = idlingSystem(property as unknown as Property);
     const after = { decisions: step(instantiate(system), 2) };
     const [checked] = check(system, { after }).properties;
     expect(checked?.verdict).toBe(verdict);

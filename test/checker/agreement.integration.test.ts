@@ -2,15 +2,15 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, check, type RunFile, replay } from '../../src/index.ts';
-import { expectedOf, naiveCheck } from './naive.ts';
-import { legal, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
+import { expectedViolations, naiveCheck } from './naive.ts';
+import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
 const limit = 250;
 const runs = 200;
 
 /** The recipe with a lossy network, on which the dominance reduction applies. */
 function lossy(recipe: SystemRecipe): SystemRecipe {
-  return legal({
+  return normalizeRecipe({
     ...recipe,
     order: 'unordered',
     loss: true,
@@ -66,7 +66,7 @@ describe('the fast search and the naive one agree', () => {
         expect(fast.levels.length).toBe(fast.depth);
         expect(fast.levels.reduce((sum, level) => sum + level, 0)).toBe(fast.distinct);
         if (naive.outside > 0) bounded++;
-        expect([...violated(fast)].sort()).toEqual(expectedOf(naive, fast));
+        expect([...violated(fast)].sort()).toEqual(expectedViolations(naive, fast));
         for (const { name, kind, counterexample } of fast.properties) {
           if (counterexample === undefined || kind === 'alwaysPossible') continue;
           const file = counterexample as RunFile;
@@ -100,18 +100,22 @@ describe('the fast search and the naive one agree', () => {
         const system = systemOf(lossy(recipe));
         const { scope } = recipe;
         // Leave out the property on messages in flight, which would disable the reduction.
-        const blind = {
+        const withoutInFlightProperty = {
           ...system,
           properties: system.properties.filter(
             ({ name }: { readonly name: string }) => name !== 'no two in flight',
           ),
         };
-        const naive = naiveCheck(blind, scope, limit);
+        const naive = naiveCheck(withoutInFlightProperty, scope, limit);
         if (naive === undefined) return;
-        const fast = check(blind, { scope, stopAtViolation: false, maxStates: 2 * limit });
+        const fast = check(withoutInFlightProperty, {
+          scope,
+          stopAtViolation: false,
+          maxStates: 2 * limit,
+        });
         expect(fast.reduced).toBe(true);
         if (fast.distinct < naive.distinct) reduced++;
-        expect([...violated(fast)].sort()).toEqual(expectedOf(naive, fast));
+        expect([...violated(fast)].sort()).toEqual(expectedViolations(naive, fast));
       }),
       { seed: 2, numRuns: runs },
     );

@@ -58,11 +58,11 @@ function counts(system: typeof counter) {
 
 describe('bounds', () => {
   // Three initial states, of which two are equal: 0 and 1 are at depth 1, 2 at depth 2, and 3 at depth 3.
-  const same = { distinct: 4, depth: 3, levels: [2, 1, 1], outside: 1, complete: true };
+  const expected = { distinct: 4, depth: 3, levels: [2, 1, 1], outside: 1, complete: true };
 
   test('a step that violates a constraint counts as generated, and one that crosses a boundary does not', () => {
-    expect(counts(bounded('constraint', 3))).toEqual({ ...same, generated: 7 });
-    expect(counts(bounded('boundary', 3))).toEqual({ ...same, generated: 6 });
+    expect(counts(bounded('constraint', 3))).toEqual({ ...expected, generated: 7 });
+    expect(counts(bounded('boundary', 3))).toEqual({ ...expected, generated: 6 });
   });
 
   test('a transition system counts steps out of bounds the same way', () => {
@@ -71,11 +71,11 @@ describe('bounds', () => {
       initial: () => [0, 1, 0],
       next: (n: number) => [{ label: 'up', state: n + 1 }],
     });
-    const within = (n: number): boolean => n <= 3;
-    const constrained = check({ ...abstract, constraint: within });
-    const fenced = check({ ...abstract, boundary: within });
-    expect(constrained).toMatchObject({ ...same, generated: 7 });
-    expect(fenced).toMatchObject({ ...same, generated: 6 });
+    const isInBounds = (n: number): boolean => n <= 3;
+    const constrained = check({ ...abstract, constraint: isInBounds });
+    const withBoundary = check({ ...abstract, boundary: isInBounds });
+    expect(constrained).toMatchObject({ ...expected, generated: 7 });
+    expect(withBoundary).toMatchObject({ ...expected, generated: 6 });
   });
 
   test('an initial state out of bounds is skipped', () => {
@@ -88,13 +88,13 @@ describe('bounds', () => {
   });
 
   test('a goal beyond a bound is not reported as unreachable', () => {
-    const verdictOn = (goal: number, dead: boolean): Verdict | undefined => {
+    const verdictOn = (goal: number, hasDeadEnd: boolean): Verdict | undefined => {
       const system = defineTransitionSystem({
         name: 'branching',
         initial: () => [0],
         // Counts up forever, with an optional dead end at -1.
         *next(n: number) {
-          if (n === 0 && dead) yield { label: 'die', state: -1 };
+          if (n === 0 && hasDeadEnd) yield { label: 'die', state: -1 };
           if (n >= 0) yield { label: 'up', state: n + 1 };
         },
         constraint: (n) => n <= 2,
@@ -185,10 +185,10 @@ describe('initial states', () => {
   });
 
   test('that are invalid give a one-line error', () => {
-    const starting = (starts: unknown) => () =>
+    const instantiateWith = (starts: unknown) => () =>
       instantiate(variant(counter, 'x', { starts: () => starts as never }));
-    expect(starting([])).toThrow('"counter/x" has no start with the parameters {}');
-    expect(starting([{ d: {} }])).toThrow(
+    expect(instantiateWith([])).toThrow('"counter/x" has no start with the parameters {}');
+    expect(instantiateWith([{ d: {} }])).toThrow(
       'a start of "counter/x" has an input for "d", which is not one of its processes',
     );
   });

@@ -34,7 +34,7 @@ const changes: readonly ((orders: Orders) => Orders)[] = [
   (orders) => ({ ...orders, queue: [...orders.queue] }),
 ];
 
-const readings: readonly ((orders: Orders) => unknown)[] = [
+const readers: readonly ((orders: Orders) => unknown)[] = [
   ({ current }) => current,
   ({ queue }) => queue,
   ({ queue }) => queue[0],
@@ -53,8 +53,8 @@ test('a transition property that compares objects compares their contents', () =
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.constantFrom(...changes), { minLength: 2, maxLength: 4 }),
-      fc.constantFrom(...readings),
-      fc.constantFrom(...readings),
+      fc.constantFrom(...readers),
+      fc.constantFrom(...readers),
       fc.boolean(),
       (chosen, read, readLater, same) => {
         const initial: Orders = { queue: [], current: null };
@@ -146,7 +146,7 @@ test('a run and a check agree that a new object with equal contents is not a cha
     context: { order: { id: 1 } },
     on: { NOTE: { actions: assign({ order: ({ context }) => ({ ...context.order }) }) } },
   });
-  const renews = (same: boolean) =>
+  const copyingSystem = (same: boolean) =>
     defineSystem({
       name: 'copying',
       nodes: () => ({ learner: defineProcess({ machine: copying }), a: sender('NOTE') }),
@@ -161,8 +161,8 @@ test('a run and a check agree that a new object with equal contents is not a cha
     [true, 'holds'],
     [false, 'violated'],
   ] as const) {
-    expect(check(renews(same)).verdict).toBe(verdict);
-    expect(run(renews(same), { seed: 1 }).verdict).toBe(verdict);
+    expect(check(copyingSystem(same)).verdict).toBe(verdict);
+    expect(run(copyingSystem(same), { seed: 1 }).verdict).toBe(verdict);
   }
 });
 
@@ -176,10 +176,10 @@ test('a process that stays down compares as equal', () => {
     }),
     properties: [
       transition('stays', ({ all: before }, { all: after }) =>
-        before.every((item, place) => item.up || after[place]?.up || item === after[place]),
+        before.every((item, index) => item.up || after[index]?.up || item === after[index]),
       ),
       transition('changes', ({ all: before }, { all: after }) =>
-        before.every((item, place) => item.up || item !== after[place]),
+        before.every((item, index) => item.up || item !== after[index]),
       ),
     ],
   });
@@ -207,17 +207,17 @@ test('equal data is interned as one object, different data is not, and nothing i
           : typeof value === 'string'
             ? JSON.stringify(value)
             : String(value);
-  const ones = new HashConsTable();
-  const firsts = new Map<string, unknown>();
+  const interned = new HashConsTable();
+  const firstSeen = new Map<string, unknown>();
   fc.assert(
     fc.property(data, (value) => {
       const text = exact(value);
-      const one = ones.of(value);
+      const one = interned.of(value);
       expect(exact(one)).toBe(text);
       expect(exact(value)).toBe(text);
-      if (!firsts.has(text)) firsts.set(text, one);
-      expect(Object.is(firsts.get(text), one)).toBe(true);
-      for (const [other, first] of firsts) if (Object.is(first, one)) expect(other).toBe(text);
+      if (!firstSeen.has(text)) firstSeen.set(text, one);
+      expect(Object.is(firstSeen.get(text), one)).toBe(true);
+      for (const [other, first] of firstSeen) if (Object.is(first, one)) expect(other).toBe(text);
     }),
     { seed: 1, numRuns: deepSized(20_000, 2000) },
   );
@@ -226,7 +226,7 @@ test('equal data is interned as one object, different data is not, and nothing i
 test.each(['asynchronous', 'synchronous', 'timed'] as const)(
   'a link is empty before its first message, with %s timing',
   (timing) => {
-    const asking = createMachine({
+    const requester = createMachine({
       initial: 'idle',
       states: {
         idle: { on: { GO: 'asks' } },
@@ -236,7 +236,7 @@ test.each(['asynchronous', 'synchronous', 'timed'] as const)(
     const system = defineSystem({
       name: 'first-message',
       nodes: () => ({
-        shop: defineProcess({ machine: asking, operations: [{ type: 'GO' }] }),
+        shop: defineProcess({ machine: requester, operations: [{ type: 'GO' }] }),
         bank: defineProcess({ machine: createMachine({ on: { ASK: {} } }) }),
       }),
       timing,

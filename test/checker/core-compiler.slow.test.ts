@@ -54,8 +54,8 @@ const { statement, integer } = fc.letrec<Record<'integer' | 'condition' | 'state
     const condition = tie('condition');
     const block = fc.array(tie('statement'), { maxLength: 3 }).map((all) => `{ ${all.join(' ')} }`);
     /** Fills the template with generated parts. */
-    const code = (texts: TemplateStringsArray, ...parts: fc.Arbitrary<string>[]) =>
-      fc.tuple(...parts).map((values) => String.raw(texts, ...values));
+    const code = (strings: TemplateStringsArray, ...parts: fc.Arbitrary<string>[]) =>
+      fc.tuple(...parts).map((values) => String.raw(strings, ...values));
     const oneOf = (text: string) => fc.constantFrom(...text.split(' '));
     return {
       integer: fc.oneof(

@@ -19,8 +19,14 @@ import { builtInSystem } from '../../src/patterns/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { sized } from '../sizes.ts';
 import { root } from '../structure/sources.ts';
-import { largeRecipes, legal, propertiesOf, recipes, systemOf } from './random-systems.ts';
-import { resultOfBoth, silentHost, withMemory, withoutWebAssembly } from './two-searches.ts';
+import {
+  largeRecipes,
+  normalizeRecipe,
+  propertiesOf,
+  recipes,
+  systemOf,
+} from './random-systems.ts';
+import { resultOfBoth, unusedHost, withMemory, withoutWebAssembly } from './two-searches.ts';
 
 describe('the WebAssembly search agrees with the JavaScript search', () => {
   it('on random systems: counts, verdicts and counterexamples', () => {
@@ -77,9 +83,9 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
           pattern.every((state, rm) =>
             all.find(({ address }) => address === `rm${rm + 1}`)?.in(state),
           );
-        const never = invariant('never all of these', (view) => !isFound(view));
+        const neverAll = invariant('never all of these', (view) => !isFound(view));
         const result = resultOfBoth(
-          { ...abstractTwoPhaseCommit, properties: [never] } as AnySystem,
+          { ...abstractTwoPhaseCommit, properties: [neverAll] } as AnySystem,
           { parameters: { participants: 5 }, reduce: false, maxStates },
         );
         if (result?.verdict === 'violated' && result.distinct > 300) found++;
@@ -115,8 +121,8 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
     const one = check(system as AnySystem, options);
     Object.assign(defaultSizes, { batch: 37, waiting: 100 });
     try {
-      const several = check(system as AnySystem, { ...options, threads: 3 });
-      expect(JSON.stringify(several)).toBe(JSON.stringify(one));
+      const threaded = check(system as AnySystem, { ...options, threads: 3 });
+      expect(JSON.stringify(threaded)).toBe(JSON.stringify(one));
     } finally {
       Object.assign(defaultSizes, before);
     }
@@ -129,20 +135,22 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
     const before = { ...defaultSizes };
     Object.assign(defaultSizes, { batch: 64, waiting: 200 });
     // The constraint excludes some steps of one node, whatever the others do.
-    const within = ({ all }: View): boolean => all[0]?.in('c') !== true;
-    const endless = eventually('n1 in b', ({ all }) => all[0]?.in('b') === true);
+    const isInBounds = ({ all }: View): boolean => all[0]?.in('c') !== true;
+    const livenessProperty = eventually('n1 in b', ({ all }) => all[0]?.in('b') === true);
     let large = 0;
     try {
       fc.assert(
-        fc.property(largeRecipes, fc.nat(), (drawn, choice) => {
-          const { bound, ...recipe } = legal({ ...drawn, reliable: [], ...input });
+        fc.property(largeRecipes, fc.nat(), (baseRecipe, choice) => {
+          const { bound, ...recipe } = normalizeRecipe({ ...baseRecipe, reliable: [], ...input });
           const all = systemOf({ ...recipe, bound: 'none' });
           // Predicates that read messages are called for each state.
           const random = {
             ...all,
             properties: all.properties.filter(({ name }) => name !== 'no two in flight'),
           };
-          const ofStates = random.properties.filter(({ name }) => /^(not all|few)/.test(name));
+          const stateProperties = random.properties.filter(({ name }) =>
+            /^(not all|few)/.test(name),
+          );
           const requested = {
             scope: recipe.scope,
             stopAtViolation: choice % 4 === 0,
@@ -151,11 +159,13 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
           };
           const system = {
             ...random,
-            ...(bound === 'none' ? {} : { [bound]: within }),
+            ...(bound === 'none' ? {} : { [bound]: isInBounds }),
             properties:
               properties === 'all'
-                ? [ofStates, random.properties, [...random.properties, endless]][choice % 3]
-                : ofStates,
+                ? [stateProperties, random.properties, [...random.properties, livenessProperty]][
+                    choice % 3
+                  ]
+                : stateProperties,
           } as AnySystem;
           // An infinite but narrow state space gives several threads nothing to do.
           const one = check(system, { ...requested, pulse: ({ depth }) => depth < 25 });
@@ -236,13 +246,13 @@ describe('the core', () => {
   it('reports that its memory is full', () => {
     withMemory(
       (size) => ({ ...size, maximum: size.initial }),
-      () => expect(() => startCore(silentHost)?.allocate(1 << 24)).toThrow(CoreOutOfMemory),
+      () => expect(() => startCore(unusedHost)?.allocate(1 << 24)).toThrow(CoreOutOfMemory),
     );
   });
 
   it('is unavailable if a page forbids WebAssembly', () => {
-    expect(startCore(silentHost)).toBeDefined();
-    expect(withoutWebAssembly(() => startCore(silentHost))).toBeUndefined();
+    expect(startCore(unusedHost)).toBeDefined();
+    expect(withoutWebAssembly(() => startCore(unusedHost))).toBeUndefined();
   });
 
   it('is compiled from its source', () => {

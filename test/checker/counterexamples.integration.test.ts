@@ -56,12 +56,12 @@ function expected({ edges }: Graph, isBad: (state: number) => boolean): Record<s
 }
 
 /** The states from which no marked state is reachable. */
-function doomed({ states, edges, marked }: Graph): (state: number) => boolean {
-  const hopeful = new Set(Array.from({ length: states }, (_, state) => state));
-  for (const state of hopeful) if (!marked[state]) hopeful.delete(state);
-  for (const state of hopeful)
-    for (const { from, to } of edges) if (to === state) hopeful.add(from);
-  return (state) => !hopeful.has(state);
+function cannotReachMarked({ states, edges, marked }: Graph): (state: number) => boolean {
+  const canReachMarked = new Set(Array.from({ length: states }, (_, state) => state));
+  for (const state of canReachMarked) if (!marked[state]) canReachMarked.delete(state);
+  for (const state of canReachMarked)
+    for (const { from, to } of edges) if (to === state) canReachMarked.add(from);
+  return (state) => !canReachMarked.has(state);
 }
 
 function lengthsOf(paths: readonly (StatePath | RunFile)[] = []): Record<string, number> {
@@ -76,7 +76,7 @@ function lengthsOf(paths: readonly (StatePath | RunFile)[] = []): Record<string,
 
 describe('every kind of last step into a violation has a shortest counterexample', () => {
   it('for invariants, transition properties and always-possible properties on random graphs', () => {
-    let several = 0;
+    let multipleCount = 0;
     let restricted = 0;
     fc.assert(
       fc.property(graphs, (graph) => {
@@ -106,37 +106,39 @@ describe('every kind of last step into a violation has a shortest counterexample
         expect(unmarked).toEqual(expected(graph, isMarked));
         const { '': _, ...steps } = expected(graph, isMarked);
         expect(becomes).toEqual(steps);
-        const isDoomed = doomed(graph);
+        const isDoomed = cannotReachMarked(graph);
         expect(possible).toEqual(expected(graph, isDoomed));
         const isEvenAndDoomed = (state: number): boolean => state % 2 === 0 && isDoomed(state);
         expect(fromEven).toEqual(expected(graph, isEvenAndDoomed));
         if (JSON.stringify(fromEven) !== JSON.stringify(possible)) restricted++;
-        if (Object.keys(unmarked ?? {}).length > 1) several++;
+        if (Object.keys(unmarked ?? {}).length > 1) multipleCount++;
       }),
       { seed: 5, numRuns: 500 },
     );
-    expect(several).toBeGreaterThan(50);
+    expect(multipleCount).toBeGreaterThan(50);
     expect(restricted).toBeGreaterThan(50);
   });
 
   it('at most the requested number, and the first is the one that a plain check returns', () => {
     const options = { parameters: { participants: 2 }, scope: { crashes: 1 } };
     const one = check(nonBlockingQuestion, options).properties.at(-1);
-    const three = check(nonBlockingQuestion, { ...options, counterexamples: 3 }).properties.at(-1);
+    const withThree = check(nonBlockingQuestion, { ...options, counterexamples: 3 }).properties.at(
+      -1,
+    );
     expect(one?.counterexamples).toBe(undefined);
-    expect(three?.counterexamples?.length).toBe(3);
-    expect(three?.counterexamples?.[0]).toEqual(one?.counterexample);
-    expect(three?.counterexample).toEqual(one?.counterexample);
+    expect(withThree?.counterexamples?.length).toBe(3);
+    expect(withThree?.counterexamples?.[0]).toEqual(one?.counterexample);
+    expect(withThree?.counterexample).toEqual(one?.counterexample);
   });
 
   it('for a system of machines, each is a run file in which only the last decision violates', () => {
-    let several = 0;
+    let multipleCount = 0;
     for (const { name, variation, parameters, scope } of bugs.slice(0, 4)) {
       const broken = variant(twoPhaseCommit, name, variation);
       const { properties } = check(broken, { parameters, scope, counterexamples: 5 });
       for (const { kind, name: property, counterexamples = [] } of properties) {
         if (kind !== 'invariant') continue;
-        if (counterexamples.length > 1) several++;
+        if (counterexamples.length > 1) multipleCount++;
         for (const file of counterexamples as readonly RunFile[]) {
           const text = replay(broken, file);
           expect(text.same).toBe(true);
@@ -144,14 +146,14 @@ describe('every kind of last step into a violation has a shortest counterexample
           const before = replay(broken, { ...file, decisions: file.decisions.slice(0, -1) });
           expect(before.violated).not.toContain(property);
         }
-        const lasts = counterexamples.map((file) => {
+        const lastSteps = counterexamples.map((file) => {
           const last = (file as RunFile).decisions.at(-1);
           return last === undefined ? '' : describeDecision(last.decision);
         });
-        expect(new Set(lasts).size).toBe(lasts.length);
+        expect(new Set(lastSteps).size).toBe(lastSteps.length);
       }
     }
-    expect(several).toBeGreaterThan(0);
+    expect(multipleCount).toBeGreaterThan(0);
   });
 
   it.each([0, -1, 1.5])('%d is rejected as a number of counterexamples', (counterexamples) => {
@@ -162,13 +164,13 @@ describe('every kind of last step into a violation has a shortest counterexample
 });
 
 describe('a message that stays in flight and enables a choice', () => {
-  type Asked = { readonly type: 'ASK' };
-  const requester = setup({ types: { emitted: {} as Effect<Asked> } }).createMachine({
+  type Request = { readonly type: 'ASK' };
+  const requester = setup({ types: { emitted: {} as Effect<Request> } }).createMachine({
     id: 'asker',
     entry: emit(send('judge', { type: 'ASK' })),
   });
-  const judge = setup({
-    types: { events: {} as Asked | { readonly type: 'YES' | 'NO' } },
+  const responder = setup({
+    types: { events: {} as Request | { readonly type: 'YES' | 'NO' } },
   }).createMachine({
     id: 'judge',
     initial: 'idle',
@@ -179,12 +181,12 @@ describe('a message that stays in flight and enables a choice', () => {
       no: {},
     },
   });
-  const court = defineSystem({
+  const requestSystem = defineSystem({
     name: 'court',
     nodes: () => ({
       asker: defineProcess({ machine: requester }),
       judge: defineProcess({
-        machine: judge,
+        machine: responder,
         choices: [
           { event: { type: 'YES' }, immediate: true },
           { event: { type: 'NO' }, immediate: true },
@@ -200,10 +202,10 @@ describe('a message that stays in flight and enables a choice', () => {
   it.each([true, false])(
     'is recorded with the choice, so that it replays: reduced %s',
     (reduce) => {
-      const [property] = check(court, { reduce }).properties;
+      const [property] = check(requestSystem, { reduce }).properties;
       const file = property?.counterexample as RunFile;
       expect(file.decisions.map(({ decision }) => decision.type)).toEqual(['deliver', 'choose']);
-      expect(replay(court, file).violated).toEqual(['never no']);
+      expect(replay(requestSystem, file).violated).toEqual(['never no']);
     },
   );
 });

@@ -72,7 +72,7 @@ test('a register on two unsynchronized servers violates linearizability', () => 
     parameters: { servers: 2 },
   });
   expect(verdict).toBe('violated');
-  const broken = properties.find(({ kind }) => kind === 'linearizable');
-  const file = broken?.counterexample as RunFile | undefined;
+  const violated = properties.find(({ kind }) => kind === 'linearizable');
+  const file = violated?.counterexample as RunFile | undefined;
   expect(file?.decisions.length).toBe(4);
 });

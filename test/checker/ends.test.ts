@@ -15,7 +15,7 @@ const member = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6', 'p7'];
 
 describe('a check stops promptly when its budget is exhausted', () => {
   /** The number of predicate calls after the budget was exhausted. */
-  function askedAfter(options: { readonly symmetry: boolean }, spentAt: number): number {
+  function callsAfterBudget(options: { readonly symmetry: boolean }, exhaustedAt: number): number {
     let requested = 0;
     let before = 0;
     const system = defineTransitionSystem<Record<never, never>, Readonly<Record<string, number>>>({
@@ -32,13 +32,13 @@ describe('a check stops promptly when its budget is exhausted', () => {
       },
       properties: [invariant('expensive', () => ++requested > 0)],
     });
-    let isSpent = false;
+    let isExhausted = false;
     const onProgress = (): boolean => {
-      if (!isSpent && requested >= spentAt) {
-        isSpent = true;
+      if (!isExhausted && requested >= exhaustedAt) {
+        isExhausted = true;
         before = requested;
       }
-      return !isSpent;
+      return !isExhausted;
     };
     const { verdict, complete, properties } = check(system, { ...options, pulse: onProgress });
     expect([verdict, complete, properties[0]?.reason]).toEqual(['unknown', false, 'unfinished']);
@@ -46,11 +46,11 @@ describe('a check stops promptly when its budget is exhausted', () => {
   }
 
   test('even if each state is expensive to expand', () => {
-    expect(askedAfter({ symmetry: false }, 50)).toBeLessThan(40);
+    expect(callsAfterBudget({ symmetry: false }, 50)).toBeLessThan(40);
   });
 
   test('even within a state that has thousands of permutations', () => {
-    expect(askedAfter({ symmetry: true }, 50)).toBeLessThan(40);
+    expect(callsAfterBudget({ symmetry: true }, 50)).toBeLessThan(40);
   });
 });
 

@@ -19,7 +19,12 @@ import {
   type View,
 } from '../../src/index.ts';
 import { sized } from '../sizes.ts';
-import { type Changing, readBySequences, readInAbstractSystem, readInMachine } from './changing.ts';
+import {
+  type ChangingData,
+  readBySequences,
+  readInAbstractSystem,
+  readInMachine,
+} from './changing-data.ts';
 
 interface Context {
   readonly data: unknown;
@@ -124,7 +129,7 @@ const changes: readonly ((data: Data) => Data)[] = [
   (data) => ({ ...data, c: 0 }),
   (data) => ({ c: data.c ?? 0, ...data }),
 ];
-const readings: readonly ((data: Data) => unknown)[] = [
+const readers: readonly ((data: Data) => unknown)[] = [
   (data) => Object.keys(data)[0] ?? 'none',
   (data) => Object.keys(data).join(''),
   (data) => (data.c === undefined ? 'none' : 1 / data.c),
@@ -145,25 +150,25 @@ function ordersOf(letters: string): string[] {
 
 test.each([
   ['a machine', readInMachine<Data>],
-  ['a machine under timed timing', (one: Changing<Data>) => readInMachine(one, 'timed')],
-  ['a machine that reads its clock', (one: Changing<Data>) => readInMachine(one, 'clock')],
+  ['a machine under timed timing', (one: ChangingData<Data>) => readInMachine(one, 'timed')],
+  ['a machine that reads its clock', (one: ChangingData<Data>) => readInMachine(one, 'clock')],
   ['an abstract system', readInAbstractSystem<Data>],
 ])('exactly the outcomes that random changes can cause in %s are found', (_, found) => {
-  let different = 0;
+  let differingCount = 0;
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.constantFrom(...changes), { minLength: 2, maxLength: 3 }),
-      fc.constantFrom(...readings),
+      fc.constantFrom(...readers),
       (chosen, read) => {
         const changing = { initial: {}, changes: chosen, read, readable, mostChanges: 4 };
         const expected = readBySequences<Data>(changing);
         expect(found(changing)).toEqual(expected);
-        if (expected.length > 2) different++;
+        if (expected.length > 2) differingCount++;
       },
     ),
     { seed: 8, numRuns: sized(400, 40) },
   );
-  expect(different).toBeGreaterThan(10);
+  expect(differingCount).toBeGreaterThan(10);
 });
 
 test('a property that reads the first key is evaluated for both orders', () => {
@@ -179,7 +184,7 @@ test('a property that reads the first key is evaluated for both orders', () => {
 });
 
 test('where nothing depends on the order of keys, it adds no states', () => {
-  const counted = (other: object) => {
+  const countStates = (other: object) => {
     const { distinct, verdict } = check(
       either(
         () => ({ a: 1, b: 2 }),
@@ -190,8 +195,8 @@ test('where nothing depends on the order of keys, it adds no states', () => {
     );
     return { distinct, verdict };
   };
-  expect(counted({ b: 2, a: 1 })).toEqual({ distinct: 3, verdict: 'holds' });
-  expect(counted({ b: 3, a: 1 })).toEqual({ distinct: 5, verdict: 'holds' });
+  expect(countStates({ b: 2, a: 1 })).toEqual({ distinct: 3, verdict: 'holds' });
+  expect(countStates({ b: 3, a: 1 })).toEqual({ distinct: 5, verdict: 'holds' });
 });
 
 test.each([
@@ -245,14 +250,14 @@ test.each([
 );
 
 test('an observer that reads the first key is explored in both orders, and the run replays', () => {
-  const coming = createMachine({ on: { COME: { actions: emit(mark('came')) } } });
-  const asking = createMachine({ on: { ASK: { actions: emit(mark('asked')) } } });
+  const arriver = createMachine({ on: { COME: { actions: emit(mark('came')) } } });
+  const requester = createMachine({ on: { ASK: { actions: emit(mark('asked')) } } });
   const system = defineSystem({
     name: 'race',
     nodes: () => ({
-      a: defineProcess({ machine: coming, operations: [{ type: 'COME' }] }),
-      b: defineProcess({ machine: coming, operations: [{ type: 'COME' }] }),
-      judge: defineProcess({ machine: asking, operations: [{ type: 'ASK' }] }),
+      a: defineProcess({ machine: arriver, operations: [{ type: 'COME' }] }),
+      b: defineProcess({ machine: arriver, operations: [{ type: 'COME' }] }),
+      judge: defineProcess({ machine: requester, operations: [{ type: 'ASK' }] }),
     }),
     observe: {
       initial: { came: {} as Readonly<Record<string, true>>, first: '' },

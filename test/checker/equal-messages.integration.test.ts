@@ -19,7 +19,7 @@ import { checkWithBoth, hasSpin } from '../cli/second-opinion.ts';
 const orders = ['unordered', 'fifo', 'mailbox'] as const;
 
 /** A shop that charges `times` times in its first step. */
-const charging = (times: number, order: (typeof orders)[number], takes = 'CHARGE') =>
+const chargingSystem = (times: number, order: (typeof orders)[number], handledType = 'CHARGE') =>
   defineSystem({
     name: 'charging',
     network: { order },
@@ -30,7 +30,7 @@ const charging = (times: number, order: (typeof orders)[number], takes = 'CHARGE
         }),
       }),
       bank: defineProcess({
-        machine: createMachine({ on: { [takes]: { actions: emit(mark('charged')) } } }),
+        machine: createMachine({ on: { [handledType]: { actions: emit(mark('charged')) } } }),
       }),
     }),
     observe: { initial: 0, on: (charges: number) => charges + 1 },
@@ -46,7 +46,7 @@ describe.each(orders)('on a network that is %s', (order) => {
     [2, 'violated', 'holds'],
     [3, 'violated', 'violated'],
   ])('a step that sends %i equal messages', async (times, once, twice) => {
-    const system = charging(times, order);
+    const system = chargingSystem(times, order);
     for (const timing of ['asynchronous', 'synchronous', 'timed'] as const) {
       const { properties, merged } = check(system, { timing, stopAtViolation: false });
       expect([timing, ...properties.map(({ verdict }) => verdict)]).toEqual([timing, once, twice]);
@@ -59,15 +59,15 @@ describe.each(orders)('on a network that is %s', (order) => {
   });
 
   test.runIf(hasSpin).each([1, 2, 3])('Spin agrees on %i equal messages', async (times) => {
-    const both = await checkWithBoth(charging(times, order), {});
-    expect(both?.spin).toMatchObject({ agreed: true });
+    const result = await checkWithBoth(chargingSystem(times, order), {});
+    expect(result?.spin).toMatchObject({ agreed: true });
   });
 });
 
 test('a message that no state of its receiver handles is reported with a suggested name', () => {
-  expect(check(charging(1, 'fifo')).unheard).toBeUndefined();
-  expect(check(charging(1, 'fifo', 'CHARG')).unheard).toEqual([
+  expect(check(chargingSystem(1, 'fifo')).unheard).toBeUndefined();
+  expect(check(chargingSystem(1, 'fifo', 'CHARG')).unheard).toEqual([
     { from: 'shop', to: 'bank', type: 'CHARGE', suggestion: '; did you mean "CHARG"?' },
   ]);
-  expect(check(charging(1, 'fifo', '*')).unheard).toBeUndefined();
+  expect(check(chargingSystem(1, 'fifo', '*')).unheard).toBeUndefined();
 });

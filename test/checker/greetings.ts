@@ -65,19 +65,26 @@ interface Changes {
   readonly system?: object;
 }
 
-export function greetings({ worker: w, hub: h, seen = [], input, process, system }: Changes = {}) {
+export function greetings({
+  worker: workerRules,
+  hub: hubRules,
+  seen = [],
+  input,
+  process,
+  system,
+}: Changes = {}) {
   return defineSystem({
     name: 'greetings',
     nodes: () => ({
       hub: defineProcess({
-        machine: h ? hub.provide(h as never) : hub,
+        machine: hubRules ? hub.provide(hubRules as never) : hub,
         input: { order: names, seen },
       }),
       ...Object.fromEntries(
         names.map((id, index) => [
           id,
           defineProcess({
-            machine: w ? worker.provide(w as never) : worker,
+            machine: workerRules ? worker.provide(workerRules as never) : worker,
             input: input?.(id, index) ?? {},
             choices: [{ event: { type: 'GREET' } }],
             ...process?.(id, index),

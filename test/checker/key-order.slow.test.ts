@@ -106,12 +106,12 @@ function statesOfActor(jobs: string, canClose: (jobs: Jobs) => boolean): readonl
   return [...found.values()];
 }
 
-const orders = fc.shuffledSubarray([...'abc'], { minLength: 1 }).map((some) => some.join(''));
+const orders = fc.shuffledSubarray([...'abc'], { minLength: 1 }).map((subset) => subset.join(''));
 type Claim = (...queues: Queue[]) => boolean;
 const atoms = fc.tuple(fc.nat(1), fc.nat(4), orders).map(
-  ([which, kind, order]): Claim =>
-    (...both) => {
-      const [one, other] = [both[which] as Queue, both[1 - which] as Queue];
+  ([queueIndex, kind, order]): Claim =>
+    (...pair) => {
+      const [one, other] = [pair[queueIndex] as Queue, pair[1 - queueIndex] as Queue];
       if (kind === 0) return !one.isClosed();
       if (kind === 1) return one.order().length !== order.length;
       if (kind === 2) return one.order().length < 3 || one.order() !== other.order();
@@ -127,10 +127,13 @@ test.each<[string, CheckOptions]>([
   const verdicts = new Set<string>();
   fc.assert(
     fc.property(fc.array(atoms, { minLength: 2, maxLength: 4 }), orders, (clause, forbidden) => {
-      const holds: Claim = (...both) => clause.some((atom) => atom(...both));
+      const holds: Claim = (...pair) => clause.some((atom) => atom(...pair));
       const canClose = (jobs: Jobs): boolean => keys(jobs) !== forbidden;
-      const [ones, others] = [statesOfActor('abc', () => true), statesOfActor('abc', canClose)];
-      const isTrue = ones.every((item) => others.every((other) => holds(item, other)));
+      const [firstStates, others] = [
+        statesOfActor('abc', () => true),
+        statesOfActor('abc', canClose),
+      ];
+      const isTrue = firstStates.every((item) => others.every((other) => holds(item, other)));
       const system = queues([queueProcess('abc'), queueProcess('abc', canClose)], holds);
       const { verdict, assumptions } = check(system, options);
       expect(verdict).toBe(isTrue ? 'holds' : 'violated');
@@ -269,7 +272,7 @@ test('a transition property sees a step that only reorders keys', () => {
       USE: { actions: assign({ jobs: ({ context }): Jobs => ({ b: true, ...context.jobs }) }) },
     },
   });
-  const ofMachine = defineSystem({
+  const machineSystem = defineSystem({
     name: 'cache',
     nodes: () => ({
       cache: defineProcess({ machine: cache, choices: [{ event: { type: 'USE' } }] }),
@@ -292,7 +295,7 @@ test('a transition property sees a step that only reorders keys', () => {
       transition('keeps the order', (before, after) => keys(before) === keys(after)),
     ],
   });
-  expect(check(ofMachine).verdict).toBe('violated');
+  expect(check(machineSystem).verdict).toBe('violated');
   expect(check(abstract).properties[0]?.counterexample).toMatchObject({
     steps: [{ label: 'use' }],
   });

@@ -39,16 +39,16 @@ function isFair({ edges, owed }: Graph, at: number, cycle: readonly Edge[]): boo
   const states = cycle.length === 0 ? [at] : cycle.map(({ from }) => from);
   return labels.every((label) => {
     if (owed[label] === undefined || cycle.some((edge) => edge.label === label)) return true;
-    const possible = states.map((state) =>
+    const enabled = states.map((state) =>
       edges.some((edge) => edge.from === state && edge.label === label),
     );
-    return owed[label] === 'weak' ? possible.includes(false) : !possible.includes(true);
+    return owed[label] === 'weak' ? enabled.includes(false) : !enabled.includes(true);
   });
 }
 
 const violates = {
-  eventually: ({ goals }: Graph, way: readonly number[], _cycle: readonly number[]) =>
-    way.every((state) => !goals[state]),
+  eventually: ({ goals }: Graph, path: readonly number[], _cycle: readonly number[]) =>
+    path.every((state) => !goals[state]),
   eventuallyAlways: ({ goals }: Graph, _way: readonly number[], cycle: readonly number[]) =>
     cycle.some((state) => !goals[state]),
 };

@@ -76,7 +76,7 @@ const session = createMachine({
   },
 });
 const switching = [{ event: { type: 'SWITCH' }, after: constant(500) }];
-const counting = (limit: number) =>
+const counterProcess = (limit: number) =>
   defineProcess({
     machine: createMachine({
       context: { count: 0 },
@@ -89,7 +89,7 @@ const counting = (limit: number) =>
     }),
     choices: switching,
   });
-const repeating = (event: string, effect: ReturnType<typeof send>) =>
+const repeaterProcess = (event: string, effect: ReturnType<typeof send>) =>
   defineProcess({
     machine: createMachine({ entry: emit(effect), on: { [event]: { actions: emit(effect) } } }),
   });
@@ -122,8 +122,8 @@ describe('a timer that competes with an infinite sequence of urgent steps', () =
     [
       'messages that go to and fro',
       {
-        ping: repeating('BALL', send('pong', { type: 'BALL' })),
-        pong: repeating('BALL', send('ping', { type: 'BALL' })),
+        ping: repeaterProcess('BALL', send('pong', { type: 'BALL' })),
+        pong: repeaterProcess('BALL', send('ping', { type: 'BALL' })),
       },
     ],
   ])('leaves the verdict unknown: %s', (_, others) => {
@@ -133,13 +133,15 @@ describe('a timer that competes with an infinite sequence of urgent steps', () =
   });
 
   it('leaves it unknown if only a constraint ends them', () => {
-    const isFew = ({ all: [, counter] }: View): boolean =>
+    const isInBounds = ({ all: [, counter] }: View): boolean =>
       counter?.up === true && (counter.context as { count: number }).count < 3;
-    expect(expiry({ counter: counting(Number.POSITIVE_INFINITY) }, {}, isFew)).toBe('late timers');
+    expect(expiry({ counter: counterProcess(Number.POSITIVE_INFINITY) }, {}, isInBounds)).toBe(
+      'late timers',
+    );
   });
 
   it('fires once they have ended', () => {
-    expect(expiry({ counter: counting(3) })).toBe('violated');
+    expect(expiry({ counter: counterProcess(3) })).toBe('violated');
   });
 
   it('need not fire if they restart it each time', () => {

@@ -49,63 +49,65 @@ const recipe: fc.Arbitrary<Recipe> = fc.integer({ min: 1, max: 6 }).chain((state
 
 /** The states from which a fair execution inside `region` exists. */
 function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): Set<number> {
-  const possible = (state: number, label: string) =>
+  const isEnabled = (state: number, label: string) =>
     edges.some((edge) => edge.from === state && edge.label === label);
   const strong = labels.filter((label) => fairness[label] === 'strong');
   const fair = new Set<number>();
   for (let guess = 0; guess < 2 ** strong.length; guess++) {
     // The guessed strong classes are never enabled again; the others, and the weak ones, are Büchi goals.
-    const never = strong.filter((_, bit) => (guess >> bit) & 1);
-    const inside = new Set([...region].filter((s) => !never.some((label) => possible(s, label))));
-    const owed = labels.filter((label) => fairness[label] && !never.includes(label));
+    const disabled = strong.filter((_, bit) => (guess >> bit) & 1);
+    const inside = new Set(
+      [...region].filter((s) => !disabled.some((label) => isEnabled(s, label))),
+    );
+    const fairLabels = labels.filter((label) => fairness[label] && !disabled.includes(label));
     const steps = edges.filter(({ from, to }) => inside.has(from) && inside.has(to));
-    let z = new Set(inside);
+    let fixpoint = new Set(inside);
     for (;;) {
-      let next = new Set(z);
-      for (const label of owed) {
+      let next = new Set(fixpoint);
+      for (const label of fairLabels) {
         // One step into z that discharges the obligation: the class is taken or, if it is weak, disabled.
         const settles = new Set<number>();
-        for (const { from, to, label: taken } of steps)
+        for (const { from, to, label: stepLabel } of steps)
           if (
-            z.has(to) &&
-            (taken === label || (fairness[label] === 'weak' && !possible(from, label)))
+            fixpoint.has(to) &&
+            (stepLabel === label || (fairness[label] === 'weak' && !isEnabled(from, label)))
           )
             settles.add(from);
-        for (const state of z)
+        for (const state of fixpoint)
           if (
-            !possible(state, label) &&
+            !isEnabled(state, label) &&
             (fairness[label] === 'weak' || isQuiet(state, inside, label))
           )
             settles.add(state);
-        for (let grown = true; grown; ) {
-          grown = false;
+        for (let hasGrown = true; hasGrown; ) {
+          hasGrown = false;
           for (const { from, to } of steps)
-            if (settles.has(to) && z.has(from) && !settles.has(from)) {
+            if (settles.has(to) && fixpoint.has(from) && !settles.has(from)) {
               settles.add(from);
-              grown = true;
+              hasGrown = true;
             }
         }
         next = new Set([...next].filter((state) => settles.has(state)));
       }
-      if (next.size === z.size) break;
-      z = next;
+      if (next.size === fixpoint.size) break;
+      fixpoint = next;
     }
     // What can reach a fair state inside the region (before the guess took effect) is fair too.
-    for (const state of z) fair.add(state);
+    for (const state of fixpoint) fair.add(state);
   }
-  for (let grown = true; grown; ) {
-    grown = false;
+  for (let hasGrown = true; hasGrown; ) {
+    hasGrown = false;
     for (const { from, to } of edges)
       if (region.has(from) && fair.has(to) && !fair.has(from)) {
         fair.add(from);
-        grown = true;
+        hasGrown = true;
       }
   }
   return fair;
 
   // A strong class that is never enabled in the region needs no step; the guess covers it.
   function isQuiet(_state: number, inside: ReadonlySet<number>, label: string): boolean {
-    return ![...inside].some((other) => possible(other, label));
+    return ![...inside].some((other) => isEnabled(other, label));
   }
 }
 

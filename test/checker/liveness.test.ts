@@ -19,7 +19,7 @@ import {
 } from '../../src/index.ts';
 
 /** A sender that resends until it is acknowledged, over a network that may lose. */
-function resending(
+function resendSystem(
   network: { readonly loss: boolean; readonly duplication?: boolean },
   resends: boolean,
   properties: readonly Property<View>[],
@@ -59,11 +59,11 @@ const verdictOf = (system: Parameters<typeof check>[0], options = {}) =>
 
 describe('eventually', () => {
   it('holds without loss, by weak fairness of each delivery', () => {
-    expect(verdictOf(resending({ loss: false }, false, [done]))?.verdict).toBe('holds');
+    expect(verdictOf(resendSystem({ loss: false }, false, [done]))?.verdict).toBe('holds');
   });
 
   it('fails with loss and no resend: the message is lost and the execution stops', () => {
-    const system = resending({ loss: true }, false, [done]);
+    const system = resendSystem({ loss: true }, false, [done]);
     const found = verdictOf(system);
     expect(found?.verdict).toBe('violated');
     const file = found?.counterexample as RunFile;
@@ -73,16 +73,16 @@ describe('eventually', () => {
   });
 
   it('holds with loss and resends, by strong fairness of lossy deliveries', () => {
-    expect(verdictOf(resending({ loss: true }, true, [done]))?.verdict).toBe('holds');
+    expect(verdictOf(resendSystem({ loss: true }, true, [done]))?.verdict).toBe('holds');
   });
 
   it('does not rely on crashes or restarts being fair', () => {
-    const system = resending({ loss: false }, true, [done]);
+    const system = resendSystem({ loss: false }, true, [done]);
     expect(verdictOf(system, { scope: { crashes: 1, restarts: 0 } })?.verdict).toBe('violated');
   });
 
   it('prints its fairness assumptions', () => {
-    expect(check(resending({ loss: true }, true, [done])).fairness).toMatch(
+    expect(check(resendSystem({ loss: true }, true, [done])).fairness).toMatch(
       /strong for each delivery/,
     );
   });
@@ -177,13 +177,13 @@ describe('leads-to and infinitely-often', () => {
   });
 
   it('fail with a lasso when there is no response', () => {
-    const [responded, often] = check(machine(false)).properties;
-    expect([responded?.verdict, often?.verdict]).toEqual(['violated', 'violated']);
+    const [responded, infinitelyOftenResult] = check(machine(false)).properties;
+    expect([responded?.verdict, infinitelyOftenResult?.verdict]).toEqual(['violated', 'violated']);
     expect(responded?.counterexample).toMatchObject({ loopsFrom: 1 });
   });
 
   it('a leads-to whose premise never occurs is not exercised', () => {
-    const never = defineTransitionSystem({
+    const deadEnd = defineTransitionSystem({
       name: 'never',
       initial: () => [0],
       next: () => [],
@@ -195,7 +195,7 @@ describe('leads-to and infinitely-often', () => {
         ),
       ],
     });
-    expect(check(never).properties[0]).toMatchObject({ verdict: 'holds', exercised: false });
+    expect(check(deadEnd).properties[0]).toMatchObject({ verdict: 'holds', exercised: false });
   });
 
   it('an exhausted budget gives unknown, not holds', () => {

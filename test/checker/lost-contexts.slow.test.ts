@@ -40,20 +40,22 @@ function lostContexts(holds: (view: View) => boolean, scope: object, options: ob
   return lost;
 }
 
-const once = (view: View): boolean => contextOf(view).charges <= 1;
+const chargedAtMostOnce = (view: View): boolean => contextOf(view).charges <= 1;
 
 test('an invariant that reads a counter which a crash erases is named', () => {
   const lost = [{ property: 'charged once', process: 'bank' }];
-  expect(lostContexts(once, { crashes: 1 })).toEqual(lost);
-  const ofAll = ({ all }: View): boolean =>
+  expect(lostContexts(chargedAtMostOnce, { crashes: 1 })).toEqual(lost);
+  const allChargedAtMostOnce = ({ all }: View): boolean =>
     all.every((item) => !item.up || (item.context as { charges?: number }).charges !== 2);
-  expect(lostContexts(ofAll, { crashes: 1 })).toEqual(lost);
+  expect(lostContexts(allChargedAtMostOnce, { crashes: 1 })).toEqual(lost);
 });
 
 test('there is no warning if no context is lost', () => {
-  expect(lostContexts(once, { crashes: 0 })).toBeUndefined();
-  expect(lostContexts(once, { crashes: 1, restarts: 0 })).toBeUndefined();
-  expect(lostContexts(once, { crashes: 1 }, { recover: () => undefined })).toBeUndefined();
+  expect(lostContexts(chargedAtMostOnce, { crashes: 0 })).toBeUndefined();
+  expect(lostContexts(chargedAtMostOnce, { crashes: 1, restarts: 0 })).toBeUndefined();
+  expect(
+    lostContexts(chargedAtMostOnce, { crashes: 1 }, { recover: () => undefined }),
+  ).toBeUndefined();
   expect(
     lostContexts((view) => view.records('bank').durable.length === 0, { crashes: 1 }),
   ).toBeUndefined();

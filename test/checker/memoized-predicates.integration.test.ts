@@ -10,13 +10,13 @@ import type { TransitionProperty } from '../../src/model/system/property.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { sampled } from '../sizes.ts';
 
-const given = {
+const options = {
   parameters: { participants: 2 },
   scope: { crashes: 1, loss: false, duplication: false },
 };
 
-function searched() {
-  const { instance, scope } = resolveConfig(twoPhaseCommit, given);
+function exploreSpace() {
+  const { instance, scope } = resolveConfig(twoPhaseCommit, options);
   const space = new SystemSpace(instance, {
     scope,
     timing: 'asynchronous',
@@ -27,7 +27,7 @@ function searched() {
   return { instance, space };
 }
 
-const looks: readonly (readonly [string, (view: View) => boolean])[] = [
+const predicates: readonly (readonly [string, (view: View) => boolean])[] = [
   ['the state of a process', ({ processes }) => processes.p1?.in('prepared') === true],
   [
     'processes but one, told by identity',
@@ -52,13 +52,13 @@ const looks: readonly (readonly [string, (view: View) => boolean])[] = [
 ];
 
 describe('the cached result of a state predicate that reads', () => {
-  test.each(sampled(looks, 3))('%s', (_, holds) => {
-    const { instance, space } = searched();
-    const remembered = cachedPredicate(space.queries, holds);
+  test.each(sampled(predicates, 3))('%s', (_, holds) => {
+    const { instance, space } = exploreSpace();
+    const memoized = cachedPredicate(space.queries, holds);
     const responses = new Set<boolean>();
     space.begin(() => {});
     for (let state = 0; state < space.size; state++) {
-      const response = remembered(space.view(state));
+      const response = memoized(space.view(state));
       if (response !== holds(viewOf(instance, space.state(state)))) expect.fail(`state ${state}`);
       responses.add(response);
       space.expand(state, () => {});
@@ -93,18 +93,18 @@ function contextOf({ processes }: View): unknown {
 
 describe('the cached result of a transition predicate that compares', () => {
   test.each(steps)('%s', (name, requested) => {
-    const { instance, space } = searched();
+    const { instance, space } = exploreSpace();
     // Wrapped as an instance wraps it for a search.
     const { allows } = withStructuralEquality<View>(
       transition(name, requested),
       mappedView,
     ) as TransitionProperty<View>;
-    const remembered = cachedTransition(space.queries, allows);
+    const memoized = cachedTransition(space.queries, allows);
     const responses = new Set<boolean>();
     space.begin(() => {});
     for (let source = 0; source < Math.min(space.size, 3000); source++)
       space.expand(source, (target) => {
-        const response = remembered(space.view(source), space.view(target));
+        const response = memoized(space.view(source), space.view(target));
         const [before, after] = [source, target].map((state) =>
           viewOf(instance, space.state(state)),
         );
@@ -117,9 +117,9 @@ describe('the cached result of a transition predicate that compares', () => {
 });
 
 test('an error in a predicate is reported with its own message', () => {
-  const wrong = invariant('wrong', () => {
+  const throwing = invariant('wrong', () => {
     throw new TypeError('no such thing');
   });
-  const system = variant(twoPhaseCommit, 'wrong', { properties: [wrong] });
-  expect(() => check(system, given)).toThrow('no such thing');
+  const system = variant(twoPhaseCommit, 'wrong', { properties: [throwing] });
+  expect(() => check(system, options)).toThrow('no such thing');
 });

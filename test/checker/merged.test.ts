@@ -36,8 +36,8 @@ function twoEqualMessages(network: NetworkOptions) {
     }),
     network,
     properties: [
-      invariant('at most one arrives', ({ all: [counted] }) => {
-        return counted?.up !== true || (counted.context as { hits: number }).hits < 2;
+      invariant('at most one arrives', ({ all: [receiver] }) => {
+        return receiver?.up !== true || (receiver.context as { hits: number }).hits < 2;
       }),
     ],
   });
@@ -46,16 +46,16 @@ function twoEqualMessages(network: NetworkOptions) {
 test('a check reports that it dropped an identical message, unless the copy limit was sufficient', () => {
   const system = twoEqualMessages({ order: 'unordered', loss: true });
   expect(check(system, { stopAtViolation: false })).toMatchObject({ merged: true });
-  const room = { stopAtViolation: false, scope: { copies: 2 } };
-  expect(check(system, room)).toMatchObject({ verdict: 'violated', merged: false });
+  const twoCopies = { stopAtViolation: false, scope: { copies: 2 } };
+  expect(check(system, twoCopies)).toMatchObject({ verdict: 'violated', merged: false });
 });
 
 test('on a reliable network, a check raises the copy limit as far as needed', () => {
   const system = twoEqualMessages({ order: 'unordered' });
   const bothArrive = variant(system, 'both', {
     properties: [
-      alwaysPossible('both arrive', ({ all: [counted] }) => {
-        return counted?.up === true && (counted.context as { hits: number }).hits === 2;
+      alwaysPossible('both arrive', ({ all: [receiver] }) => {
+        return receiver?.up === true && (receiver.context as { hits: number }).hits === 2;
       }),
     ],
   });
@@ -146,7 +146,10 @@ test.each([2, 3])(
         },
       },
     });
-    const counting = defineProcess({ machine: counter, choices: [{ event: { type: 'COUNT' } }] });
+    const counterProcess = defineProcess({
+      machine: counter,
+      choices: [{ event: { type: 'COUNT' } }],
+    });
     const theatre = (others: object) =>
       defineSystem({
         name: 'theatre',
@@ -165,7 +168,7 @@ test.each([2, 3])(
         ],
       });
     const requested = { scope: { crashes: 0 }, stopAtViolation: false };
-    for (const others of [{}, { a: counting, b: counting, c: counting }]) {
+    for (const others of [{}, { a: counterProcess, b: counterProcess, c: counterProcess }]) {
       const { verdict, distinct, merged } = check(theatre(others), requested);
       expect({ verdict, merged }).toEqual({ verdict: 'violated', merged: false });
       if ('a' in others) expect(distinct).toBeGreaterThan(10_000);
@@ -252,8 +255,8 @@ test('in a queue one copy does not represent the others, even with duplication',
 test('on a reliable network both of two messages arrive, even with duplication', () => {
   const system = variant(twoEqualMessages({ duplication: true }), 'both', {
     properties: [
-      eventually('both arrive', ({ all: [counted] }) => {
-        return counted?.up === true && (counted.context as { hits: number }).hits === 2;
+      eventually('both arrive', ({ all: [receiver] }) => {
+        return receiver?.up === true && (receiver.context as { hits: number }).hits === 2;
       }),
     ],
   });

@@ -23,7 +23,7 @@ import type { State } from '../../src/model/system/state.ts';
 import { paxosOverSet } from '../../src/protocols/consensus/paxos/system.ts';
 import { raftOverSet } from '../../src/protocols/logs/raft/system.ts';
 import { isFull, sized } from '../sizes.ts';
-import { legal, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
+import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
 /** What a predicate can see, except for messages. */
 const visible = ({ instance }: CheckConfig, state: State): string =>
@@ -80,7 +80,7 @@ function reducedChanges(config: CheckConfig): ReadonlySet<string> {
 const monotoneRecipes: fc.Arbitrary<SystemRecipe> = fc
   .tuple(recipes, fc.constantFrom('set' as const, 'unordered' as const))
   .map(([recipe, order]) =>
-    legal({
+    normalizeRecipe({
       ...recipe,
       order,
       duplication: true,
@@ -127,7 +127,7 @@ test('verdicts equal those of the plain search, and counterexamples replay', () 
       if (!plain.complete) return;
       const reduced = check(system, { ...options, maxStates: 100_000, safetyOnly: true });
       expect(reduced.saturated).toBe(true);
-      const verdicts = (of: typeof plain) => of.properties.map(({ verdict }) => verdict);
+      const verdicts = (result: typeof plain) => result.properties.map(({ verdict }) => verdict);
       expect(verdicts(reduced)).toEqual(verdicts(plain));
       for (const { counterexample } of reduced.properties) {
         if (counterexample === undefined) continue;
@@ -211,10 +211,13 @@ test('liveness properties are listed as skipped, and an exhausted budget gives u
     verdict: 'unknown',
     complete: false,
   });
-  let pulses = 0;
+  let progressCalls = 0;
   // The progress callback ends only the rounds that verify which messages are obsolete.
   expect(
-    check(paxosOverSet, { ...options, parameters: { acceptors: 2 }, pulse: () => ++pulses !== 1 })
-      .verdict,
+    check(paxosOverSet, {
+      ...options,
+      parameters: { acceptors: 2 },
+      pulse: () => ++progressCalls !== 1,
+    }).verdict,
   ).toBe('unknown');
 });

@@ -8,10 +8,10 @@ import { canonical } from '../../src/model/data/plain-data.ts';
 /** The keys of the lists that are sets. */
 const sets: readonly string[] = ['peers', 'seen', 'to'];
 
-export function permutationsOf<T>(things: readonly T[]): readonly (readonly T[])[] {
-  if (things.length < 2) return [things];
-  return things.flatMap((first, index) =>
-    permutationsOf(things.toSpliced(index, 1)).map((rest) => [first, ...rest]),
+export function permutationsOf<T>(items: readonly T[]): readonly (readonly T[])[] {
+  if (items.length < 2) return [items];
+  return items.flatMap((first, index) =>
+    permutationsOf(items.toSpliced(index, 1)).map((rest) => [first, ...rest]),
   );
 }
 
@@ -27,10 +27,10 @@ export function naiveOrbits(
   const orbits = new Map<string, number>();
   const versions = new Set<string>();
   for (const { state, depth } of states) {
-    const texts = permutations.map((to) => textOf(instance, state, to));
-    for (const text of texts) versions.add(text);
-    const least = texts.reduce((one, other) => (other < one ? other : one));
-    orbits.set(least, Math.min(depth, orbits.get(least) ?? depth));
+    const serialized = permutations.map((to) => textOf(instance, state, to));
+    for (const text of serialized) versions.add(text);
+    const smallest = serialized.reduce((one, other) => (other < one ? other : one));
+    orbits.set(smallest, Math.min(depth, orbits.get(smallest) ?? depth));
   }
   const depth = Math.max(...orbits.values()) + 1;
   return { orbits: orbits.size, versions: versions.size, depth };
@@ -80,13 +80,15 @@ function textOf(instance: Instance, state: State, to: ReadonlyMap<string, string
     observed: state.observed,
   };
   const renamed = rename(plain, to) as typeof plain;
-  const byText = <T>(things: readonly T[]): readonly T[] =>
-    things.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
+  const sortCanonically = <T>(items: readonly T[]): readonly T[] =>
+    items.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
   return canonical({
     ...renamed,
-    cuts: byText(renamed.cuts),
-    flight: byText(
-      renamed.flight.map((item) => (isQueue ? item : { ...item, link: byText(item.link) })),
+    cuts: sortCanonically(renamed.cuts),
+    flight: sortCanonically(
+      renamed.flight.map((item) =>
+        isQueue ? item : { ...item, link: sortCanonically(item.link) },
+      ),
     ),
   });
 }

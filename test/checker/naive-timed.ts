@@ -23,14 +23,14 @@ type Ages = Readonly<Record<string, number>>;
 /** Messages by lane, each as its text and its age. */
 type Lanes = Readonly<Record<string, readonly (readonly [string, number])[]>>;
 
-interface Timed {
+interface TimedState {
   readonly state: State;
   readonly ages: Ages;
   readonly lanes: Lanes;
   readonly t: number;
 }
 
-interface Visited extends Timed {
+interface Visited extends TimedState {
   readonly depth: number;
   readonly to: number[];
   cut: boolean;
@@ -47,7 +47,7 @@ export function naiveTimed(
   const { scope, bounds } = scopeUnder('timed', input, instance);
   if (bounds === undefined) throw new Error('timed timing has bounds');
   const { network, nodes } = instance;
-  const keeps = network.order === 'set' || network.order === 'duplicating';
+  const keepsMessages = network.order === 'set' || network.order === 'duplicating';
   const queue = network.order === 'fifo' || network.order === 'mailbox';
   const range = (distribution: Distribution): readonly [number, number] => {
     const { min, max } = toTickRange(distribution, bounds.tickMs, 'a law');
@@ -58,11 +58,12 @@ export function naiveTimed(
     `${network.order === 'mailbox' ? '' : at(from)}>${at(to)}`;
   const textOf = ({ from, to, message }: { from: string; to: string; message: object }): string =>
     JSON.stringify([from, to, message]);
-  const isHeld = (state: State, node: number): boolean => state.nodes[node]?.agenda !== undefined;
+  const isBlocked = (state: State, node: number): boolean =>
+    state.nodes[node]?.agenda !== undefined;
   const last = ([min, max]: readonly [number, number]): number => (max === Infinity ? min : max);
 
   /** The timers, writes and choices that age on the nodes, by name, each with its distribution. */
-  const aging = ({ nodes: all }: State): Map<string, readonly [number, number]> => {
+  const agingSlots = ({ nodes: all }: State): Map<string, readonly [number, number]> => {
     const found = new Map<string, readonly [number, number]>();
     for (const [index, { disk, running }] of all.entries()) {
       const { min, max } = bounds.forceLatency;
@@ -78,25 +79,26 @@ export function naiveTimed(
     }
     return found;
   };
-  const ageOf = (decision: Decision): string => {
+  const slotOf = (decision: Decision): string => {
     if (decision.type === 'fire') return `timer ${decision.process} ${decision.timer}`;
     if (isWriteResult(decision)) return `write ${decision.node}`;
     return decision.type === 'choose' ? `choice ${decision.process}` : '';
   };
   /** The ages after a decision: which slots are new, which messages arrived, and which were sent. */
-  const follow = (
-    from: Timed,
+  const updateAges = (
+    from: TimedState,
     decision: Decision,
-    place: number,
+    lanePosition: number,
     { state, effects }: Pick<ReturnType<typeof apply>, 'state' | 'effects'>,
-  ): Timed => {
-    const anew = new Set(decision.type === 'fire' ? [] : [ageOf(decision)]);
+  ): TimedState => {
+    const resetSlots = new Set(decision.type === 'fire' ? [] : [slotOf(decision)]);
     const lanes: Record<string, (readonly [string, number])[]> = {};
     for (const [name, lane] of Object.entries(from.lanes)) lanes[name] = [...lane];
-    const leaves = decision.type === 'drop' || (decision.type === 'deliver' && !keeps);
-    if (leaves && place >= 0) {
+    const removesMessage =
+      decision.type === 'drop' || (decision.type === 'deliver' && !keepsMessages);
+    if (removesMessage && lanePosition >= 0) {
       const lane = lanes[laneOf(decision)] ?? [];
-      const [text] = lane.splice(place, 1)[0] ?? [''];
+      const [text] = lane.splice(lanePosition, 1)[0] ?? [''];
       if (decision.type === 'deliver' && decision.duplicate === true) {
         const texts = queue ? [text, ...lane.map(([other]) => other)] : undefined;
         lane.push([text, 0]);
@@ -107,44 +109,46 @@ export function naiveTimed(
     }
     const sent: string[] = [];
     for (const effect of effects) {
-      if (effect.type === 'arm') anew.add(`timer ${effect.process} ${effect.timer.id}`);
+      if (effect.type === 'arm') resetSlots.add(`timer ${effect.process} ${effect.timer.id}`);
       if (effect.type !== 'send') continue;
       const lane = lanes[laneOf(effect.envelope)] ?? [];
       const text = textOf(effect.envelope);
-      const equal = lane.filter(([other]) => other === text).length;
+      const copyCount = lane.filter(([other]) => other === text).length;
       // Equal messages of one step are all kept.
-      const times = sent.push(text) && sent.filter((other) => other === text).length;
-      if (equal < (keeps ? 1 : Math.max(scope.copies, times))) lane.push([text, 0]);
+      const timingOf = sent.push(text) && sent.filter((other) => other === text).length;
+      if (copyCount < (keepsMessages ? 1 : Math.max(scope.copies, timingOf))) lane.push([text, 0]);
       lanes[laneOf(effect.envelope)] = lane;
     }
     const ages: Record<string, number> = {};
-    for (const name of aging(state).keys()) {
+    for (const name of agingSlots(state).keys()) {
       const [kind, address = ''] = name.split(' ');
       const age = from.ages[name];
       // No choice is enabled while a forced write blocks the node.
-      const fresh = kind === 'choice' && isHeld(state, at(address)) ? -1 : 0;
-      ages[name] = age === undefined || age === -1 || anew.has(name) ? fresh : age;
+      const initialAge = kind === 'choice' && isBlocked(state, at(address)) ? -1 : 0;
+      ages[name] = age === undefined || age === -1 || resetSlots.has(name) ? initialAge : age;
     }
     for (const name of Object.keys(lanes)) if (!queue) lanes[name]?.sort();
     return { state, ages, lanes, t: from.t };
   };
-  const older = ({ state, ages, lanes, t }: Timed): Timed => {
+  const advanceTick = ({ state, ages, lanes, t }: TimedState): TimedState => {
     const next: Record<string, number> = {};
-    for (const [name, distribution] of aging(state)) {
+    for (const [name, distribution] of agingSlots(state)) {
       const age = ages[name] ?? 0;
       const max = distributions.clock && name.startsWith('timer') ? Infinity : last(distribution);
       next[name] = age < 0 ? age : Math.min(age + 1, max);
     }
-    const most = keeps ? bounds.latency.min : last([bounds.latency.min, bounds.latency.max]);
+    const maxAge = keepsMessages
+      ? bounds.latency.min
+      : last([bounds.latency.min, bounds.latency.max]);
     const aged = Object.entries(lanes).map(([name, lane]) => [
       name,
-      lane.map(([text, age]) => [text, Math.min(age + 1, most)] as const),
+      lane.map(([text, age]) => [text, Math.min(age + 1, maxAge)] as const),
     ]);
-    const later = bounds.ticks === undefined ? t : t + 1;
-    return { state, ages: next, lanes: Object.fromEntries(aged) as Lanes, t: later };
+    const nextTick = bounds.ticks === undefined ? t : t + 1;
+    return { state, ages: next, lanes: Object.fromEntries(aged) as Lanes, t: nextTick };
   };
   /** When the decision is enabled, and at which positions of its lane. */
-  const times = (timed: Timed, decision: Decision) => {
+  const timingOf = (timed: TimedState, decision: Decision) => {
     if (decision.type === 'deliver' || decision.type === 'drop') {
       const lane = timed.lanes[laneOf(decision)] ?? [];
       const text = textOf(decision);
@@ -152,25 +156,25 @@ export function naiveTimed(
       const isLoss = decision.type === 'drop';
       const mayBeLost = scope.loss && !network.reliable.includes(decision.message.type);
       const position = isLoss ? decision.position : undefined;
-      const places = [...lane.keys()].filter((i) =>
+      const positions = [...lane.keys()].filter((i) =>
         queue ? i === (position ?? 0) : lane[i]?.[0] === text,
       );
-      const different = places.filter(
-        (i) => queue || places.every((j) => j >= i || lane[j]?.[1] !== lane[i]?.[1]),
+      const distinct = positions.filter(
+        (i) => queue || positions.every((j) => j >= i || lane[j]?.[1] !== lane[i]?.[1]),
       );
-      const come = different.filter((i) => (lane[i]?.[1] ?? 0) >= min || (isLoss && mayBeLost));
+      const ready = distinct.filter((i) => (lane[i]?.[1] ?? 0) >= min || (isLoss && mayBeLost));
       const forced = isLoss ? decision.cause !== 'loss' : true;
-      const isUrgent = !keeps && forced && come.some((i) => (lane[i]?.[1] ?? 0) >= max);
-      return { places: come, isUrgent };
+      const isUrgent = !keepsMessages && forced && ready.some((i) => (lane[i]?.[1] ?? 0) >= max);
+      return { places: ready, isUrgent };
     }
-    const distribution = aging(timed.state).get(ageOf(decision));
+    const distribution = agingSlots(timed.state).get(slotOf(decision));
     if (distribution === undefined) return { places: [0], isUrgent: false };
-    const age = timed.ages[ageOf(decision)] ?? 0;
+    const age = timed.ages[slotOf(decision)] ?? 0;
     // A disk must eventually respond, but need not fail.
-    const isOwed = decision.type !== 'loseForce' && decision.type !== 'failWrite';
+    const isRequired = decision.type !== 'loseForce' && decision.type !== 'failWrite';
     return {
       places: age >= distribution[0] ? [0] : [],
-      isUrgent: isOwed && age >= distribution[1],
+      isUrgent: isRequired && age >= distribution[1],
     };
   };
 
@@ -179,16 +183,18 @@ export function naiveTimed(
   const projections = new Set<string>();
   const found: Record<string, number> = {};
   let generated = 0;
-  let outside = 0;
-  const add = (timed: Timed, depth: number): number => {
+  let outOfBounds = 0;
+  const add = (timed: TimedState, depth: number): number => {
     generated++;
     const { state, ages, lanes, t } = timed;
-    const sorted = (of: object): unknown => Object.entries(of).sort();
-    const held = Object.fromEntries(Object.entries(lanes).filter(([, lane]) => lane.length > 0));
+    const sorted = (record: object): unknown => Object.entries(record).sort();
+    const nonEmptyLanes = Object.fromEntries(
+      Object.entries(lanes).filter(([, lane]) => lane.length > 0),
+    );
     const untimed = stateKey(instance, state);
-    const key = JSON.stringify([untimed, sorted(ages), sorted(held), t]);
-    const known = indices.get(key);
-    if (known !== undefined) return known;
+    const key = JSON.stringify([untimed, sorted(ages), sorted(nonEmptyLanes), t]);
+    const existing = indices.get(key);
+    if (existing !== undefined) return existing;
     indices.set(key, states.length);
     projections.add(untimed);
     for (const property of instance.properties) {
@@ -201,61 +207,71 @@ export function naiveTimed(
   const { copies } = scope;
   for (const start of instance.starts.keys()) {
     const first = initialState(instance, { copies, restarts: scope.restarts, start });
-    const nothing: Timed = { state: first.state, ages: {}, lanes: {}, t: 0 };
-    add(follow(nothing, { type: 'mend' }, -1, first), 0);
+    const empty: TimedState = { state: first.state, ages: {}, lanes: {}, t: 0 };
+    add(updateAges(empty, { type: 'mend' }, -1, first), 0);
   }
   for (let index = 0; index < states.length; index++) {
     if (states.length > limit) return undefined;
     const from = states[index] as Visited;
-    const explore = (timed: Timed): boolean => {
+    const explore = (timed: TimedState): boolean => {
       let isUrgent = false;
       for (const listed of enabledDecisions(instance, timed.state, {
         scope,
         timing: 'asynchronous',
       })) {
-        const allowed = times(timed, listed);
+        const allowed = timingOf(timed, listed);
         isUrgent ||= allowed.isUrgent;
         const now = from.t * bounds.tickMs;
-        const waitedMs = (timed.ages[ageOf(listed)] ?? 0) * bounds.tickMs;
+        const waitedMs = (timed.ages[slotOf(listed)] ?? 0) * bounds.tickMs;
         const decision = (distributions.clock ? { ...listed, now, waitedMs } : listed) as Decision;
-        for (const place of allowed.places) {
-          const arrive = (decision: Decision): number => {
+        for (const lanePosition of allowed.places) {
+          const takeStep = (decision: Decision): number => {
             const step = apply(instance, timed.state, decision, { copies });
-            const next = follow(timed, decision, place, step);
+            const next = updateAges(timed, decision, lanePosition, step);
             if (openImmediateChoices(instance, next.state).length > 0) explore(next);
             else from.to.push(add(next, from.depth + 1));
             return step.points;
           };
-          const points = arrive(decision);
+          const points = takeStep(decision);
           if (timed.state.faults.crashes >= scope.crashes) continue;
           for (let crashAfter = 0; crashAfter < points; crashAfter++)
-            arrive({ ...decision, crashAfter } as Decision);
+            takeStep({ ...decision, crashAfter } as Decision);
         }
       }
       return isUrgent;
     };
     if (explore(from)) continue;
     if (from.t === bounds.ticks) {
-      outside++;
+      outOfBounds++;
       from.cut = true;
-    } else from.to.push(add(older(from), from.depth + 1));
+    } else from.to.push(add(advanceTick(from), from.depth + 1));
   }
   const impossible = instance.properties.flatMap((property) => {
     if (property.kind !== 'alwaysPossible' || property.without !== undefined) return [];
-    const reaches = states.map(({ state, cut }) => cut || property.goal(viewOf(instance, state)));
+    const reachesGoal = states.map(
+      ({ state, cut }) => cut || property.goal(viewOf(instance, state)),
+    );
     for (let changed = true; changed; ) {
       changed = false;
       for (const [index, { to }] of states.entries())
-        if (!reaches[index] && to.some((target) => reaches[target])) {
-          reaches[index] = true;
+        if (!reachesGoal[index] && to.some((target) => reachesGoal[target])) {
+          reachesGoal[index] = true;
           changed = true;
         }
     }
-    const isAsked = ({ state }: { readonly state: State }): boolean =>
+    const isTrigger = ({ state }: { readonly state: State }): boolean =>
       property.from?.(viewOf(instance, state)) ?? true;
-    const isDoomed = states.some((state, index) => !reaches[index] && isAsked(state));
+    const isDoomed = states.some((state, index) => !reachesGoal[index] && isTrigger(state));
     return isDoomed ? [property.name] : [];
   });
   const depth = Math.max(...states.map((state) => state.depth)) + 1;
-  return { distinct: states.length, generated, depth, outside, found, impossible, projections };
+  return {
+    distinct: states.length,
+    generated,
+    depth,
+    outside: outOfBounds,
+    found,
+    impossible,
+    projections,
+  };
 }

@@ -11,7 +11,7 @@ type Fairness = Readonly<Record<string, 'weak' | 'strong' | undefined>>;
 export function naiveVerdicts(
   { values, edges, fairness }: Graph,
   isGoal: (values: Readonly<Record<string, string>>) => boolean,
-  begins: (values: Readonly<Record<string, string>>) => boolean,
+  isTrigger: (values: Readonly<Record<string, string>>) => boolean,
 ) {
   const all = values.map((_, state) => state);
   const goals = new Set(all.filter((state) => isGoal(values[state] ?? {})));
@@ -20,9 +20,9 @@ export function naiveVerdicts(
     invariant: goals.size > 0,
     transition: edges.some(({ from, to }) => goals.has(from) && !goals.has(to)),
     reachable: goals.size === 0,
-    alwaysPossible: backwards(edges, goals, new Set(all)).size < all.length,
+    alwaysPossible: backwardReachable(edges, goals, new Set(all)).size < all.length,
     eventually: avoiding.has(0),
-    leadsTo: all.some((state) => begins(values[state] ?? {}) && avoiding.has(state)),
+    leadsTo: all.some((state) => isTrigger(values[state] ?? {}) && avoiding.has(state)),
     infinitelyOften: avoiding.size > 0,
   };
 }
@@ -47,42 +47,42 @@ function fairStates(
   const labelsOf = new Map<number, Set<string>>();
   for (const { from, label } of edges)
     labelsOf.set(from, (labelsOf.get(from) ?? new Set()).add(label));
-  const possible = (state: number, label: string): boolean =>
+  const isEnabled = (state: number, label: string): boolean =>
     labelsOf.get(state)?.has(label) === true;
   const declared = Object.keys(fairness).filter((label) => fairness[label] !== undefined);
   const strong = declared.filter((label) => fairness[label] === 'strong');
   const fair = new Set<number>();
-  for (let guess = 0; guess < 2 ** strong.length; guess++) {
-    const never = strong.filter((_, bit) => (guess >> bit) & 1);
-    const inside = [...region].filter((s) => !never.some((label) => possible(s, label)));
-    const owed = declared.filter((label) => !never.includes(label));
-    for (const state of recurring(edges, possible, new Set(inside), owed, fairness))
+  for (let mask = 0; mask < 2 ** strong.length; mask++) {
+    const disabled = strong.filter((_, bit) => (mask >> bit) & 1);
+    const inside = [...region].filter((s) => !disabled.some((label) => isEnabled(s, label)));
+    const obligations = declared.filter((label) => !disabled.includes(label));
+    for (const state of fairFixpoint(edges, isEnabled, new Set(inside), obligations, fairness))
       fair.add(state);
   }
-  const within = edges.filter(({ from }) => region.has(from));
-  return backwards(within, fair, region);
+  const regionEdges = edges.filter(({ from }) => region.has(from));
+  return backwardReachable(regionEdges, fair, region);
 }
 
 /** The greatest set of states in which every fair class is infinitely often taken or disabled. */
-function recurring(
+function fairFixpoint(
   edges: readonly Edge[],
-  possible: (state: number, label: string) => boolean,
+  isEnabled: (state: number, label: string) => boolean,
   inside: ReadonlySet<number>,
-  owed: readonly string[],
+  obligations: readonly string[],
   fairness: Fairness,
 ): ReadonlySet<number> {
   let z = inside;
   for (;;) {
     const steps = edges.filter(({ from, to }) => z.has(from) && z.has(to));
     let next = z;
-    for (const label of owed) {
+    for (const label of obligations) {
       // Whether a strong class stays disabled is guessed; a weak one only needs to be disabled infinitely often.
-      const settled = new Set(
-        fairness[label] === 'weak' ? [...z].filter((state) => !possible(state, label)) : [],
+      const discharged = new Set(
+        fairness[label] === 'weak' ? [...z].filter((state) => !isEnabled(state, label)) : [],
       );
       for (const step of steps)
-        if (step.label === label || step.ends?.includes(label) === true) settled.add(step.from);
-      const reaching = backwards(steps, settled, z);
+        if (step.label === label || step.ends?.includes(label) === true) discharged.add(step.from);
+      const reaching = backwardReachable(steps, discharged, z);
       next = new Set([...next].filter((state) => reaching.has(state)));
     }
     if (next.size === z.size) return z;
@@ -90,18 +90,18 @@ function recurring(
   }
 }
 
-function backwards(
+function backwardReachable(
   edges: readonly Edge[],
   goals: ReadonlySet<number>,
   region: ReadonlySet<number>,
 ): Set<number> {
   const reached = new Set(goals);
-  for (let grown = true; grown; ) {
-    grown = false;
+  for (let hasGrown = true; hasGrown; ) {
+    hasGrown = false;
     for (const { from, to } of edges)
       if (region.has(from) && reached.has(to) && !reached.has(from)) {
         reached.add(from);
-        grown = true;
+        hasGrown = true;
       }
   }
   return reached;

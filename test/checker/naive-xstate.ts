@@ -34,13 +34,13 @@ export function naiveXState({ machines, order, loss }: NaiveConfig, limit: numbe
       [...flight].sort((a, b) => (linkOf(a) < linkOf(b) ? -1 : linkOf(a) > linkOf(b) ? 1 : 0)),
     ]);
   const after = (
-    world: GlobalState,
+    globalState: GlobalState,
     name: string,
     [snapshot, actions]: Any,
     armed: Readonly<Record<string, Any>>,
   ): GlobalState => {
     const timers: Record<string, Any> = { ...armed };
-    const flight = [...world.flight];
+    const flight = [...globalState.flight];
     for (const { type, params } of actions)
       if (type === 'xstate.raise') timers[params.id] = params.event;
       else if (type === 'xstate.cancel') delete timers[params.sendId ?? params];
@@ -49,81 +49,84 @@ export function naiveXState({ machines, order, loss }: NaiveConfig, limit: numbe
         if (!flight.some((item) => JSON.stringify(item) === JSON.stringify(sent)))
           flight.push(sent);
       }
-    return { nodes: { ...world.nodes, [name]: { snapshot, timers } }, flight };
+    return { nodes: { ...globalState.nodes, [name]: { snapshot, timers } }, flight };
   };
   let first: GlobalState = { nodes: {}, flight: [] };
   for (const [name, machine] of Object.entries(machines))
     first = after(first, name, initialTransition(machine), {});
-  const worlds = [first];
+  const globalStates = [first];
   const indices = new Map([[keyOf(first), 0]]);
   const edges: Edge[] = [];
   const fairness: Record<string, 'weak' | 'strong' | undefined> = {};
-  for (let from = 0; from < worlds.length; from++) {
-    if (worlds.length > limit) return undefined;
-    const world = worlds[from] as GlobalState;
-    const arrive = (
+  for (let from = 0; from < globalStates.length; from++) {
+    if (globalStates.length > limit) return undefined;
+    const globalState = globalStates[from] as GlobalState;
+    const addEdge = (
       next: GlobalState,
       label: string,
-      owed: 'weak' | 'strong' | undefined,
+      fairnessKind: 'weak' | 'strong' | undefined,
       ends: readonly string[] = [],
     ): void => {
       const key = keyOf(next);
-      if (!indices.has(key)) indices.set(key, worlds.push(next) - 1);
-      fairness[label] = owed;
+      if (!indices.has(key)) indices.set(key, globalStates.push(next) - 1);
+      fairness[label] = fairnessKind;
       edges.push({ from, to: indices.get(key) as number, label, ends });
     };
-    const take = (
-      on: GlobalState,
+    const applyEvent = (
+      source: GlobalState,
       name: string,
       event: Any,
       timers: Any,
       label: string,
-      owed: 'weak' | 'strong',
+      fairnessKind: 'weak' | 'strong',
     ): void => {
-      const { snapshot, timers: before } = world.nodes[name] as GlobalState['nodes'][string];
-      const taken: Any = transition(machines[name] as AnyStateMachine, snapshot, event);
-      const next = after(on, name, taken, timers);
+      const { snapshot, timers: before } = globalState.nodes[name] as GlobalState['nodes'][string];
+      const result: Any = transition(machines[name] as AnyStateMachine, snapshot, event);
+      const next = after(source, name, result, timers);
       const left = next.nodes[name]?.timers ?? {};
-      const isAnew = (id: string): boolean =>
-        taken[1].some(({ type, params }: Any) => type === 'xstate.raise' && params.id === id);
-      const ends = Object.keys(before).filter((id) => !(id in left) || isAnew(id));
-      arrive(
+      const isRearmed = (id: string): boolean =>
+        result[1].some(({ type, params }: Any) => type === 'xstate.raise' && params.id === id);
+      const ends = Object.keys(before).filter((id) => !(id in left) || isRearmed(id));
+      addEdge(
         next,
         label,
-        owed,
+        fairnessKind,
         ends.map((id) => `${name} ${id}`),
       );
     };
-    for (const message of world.flight) {
+    for (const message of globalState.flight) {
       const { from: sender, to, type } = message;
       const isHead =
-        world.flight.find((candidate) => candidate.from === sender && candidate.to === to) ===
+        globalState.flight.find((candidate) => candidate.from === sender && candidate.to === to) ===
         message;
-      const { snapshot, timers } = world.nodes[to] as GlobalState['nodes'][string];
+      const { snapshot, timers } = globalState.nodes[to] as GlobalState['nodes'][string];
       if (order === 'fifo' && !isHead) continue;
-      const less = { ...world, flight: world.flight.filter((item) => item !== message) };
+      const withoutMessage = {
+        ...globalState,
+        flight: globalState.flight.filter((item) => item !== message),
+      };
       const event = { type, from: sender };
       if (order !== 'set' || snapshot.can(event))
-        take(
-          order === 'set' ? world : less,
+        applyEvent(
+          order === 'set' ? globalState : withoutMessage,
           to,
           event,
           timers,
           JSON.stringify(message),
           loss ? 'strong' : 'weak',
         );
-      if (loss && order !== 'set') arrive(less, 'loss', undefined);
+      if (loss && order !== 'set') addEdge(withoutMessage, 'loss', undefined);
     }
-    for (const [name, { snapshot, timers }] of Object.entries(world.nodes)) {
+    for (const [name, { snapshot, timers }] of Object.entries(globalState.nodes)) {
       for (const [id, event] of Object.entries(timers)) {
         const { [id]: _, ...others } = timers;
-        take(world, name, event, others, `${name} ${id}`, 'weak');
+        applyEvent(globalState, name, event, others, `${name} ${id}`, 'weak');
       }
       if (snapshot.can({ type: 'CHOICE' }))
-        take(world, name, { type: 'CHOICE' }, timers, `${name} chooses`, 'weak');
+        applyEvent(globalState, name, { type: 'CHOICE' }, timers, `${name} chooses`, 'weak');
     }
   }
-  const values = worlds.map(({ nodes }) =>
+  const values = globalStates.map(({ nodes }) =>
     Object.fromEntries(Object.entries(nodes).map(([name, { snapshot }]) => [name, snapshot.value])),
   );
   return { values, edges, fairness };

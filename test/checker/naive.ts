@@ -42,14 +42,14 @@ interface Explored {
 }
 
 /** The names of the checked properties that a check must find violated. */
-export function expectedOf(
+export function expectedViolations(
   { found, impossible }: NaiveResult,
   { properties }: CheckResult,
 ): readonly string[] {
-  const open = new Set(
+  const undecided = new Set(
     properties.filter(({ reason }) => reason === 'late timers').map(({ name }) => name),
   );
-  return [...Object.keys(found), ...impossible].filter((name) => !open.has(name)).sort();
+  return [...Object.keys(found), ...impossible].filter((name) => !undecided.has(name)).sort();
 }
 
 /** Explores at most `limit` states; undefined when there are more. */
@@ -67,7 +67,7 @@ export function naiveCheck(
   const states: Explored[] = [];
   const indices = new Map<string, number>();
   const found: Record<string, number> = {};
-  const within = (bound: 'constraint' | 'boundary', state: State): boolean =>
+  const isWithin = (bound: 'constraint' | 'boundary', state: State): boolean =>
     system[bound]?.(viewOf(instance, state)) !== false;
   const kinds = new Set<string>();
   let generated = 0;
@@ -75,11 +75,11 @@ export function naiveCheck(
   /** The state's index; undefined when it is out of bounds. */
   const add = (state: State, depth: number): number | undefined => {
     const key = stateKey(instance, state);
-    const known = indices.get(key);
-    const counts = known !== undefined || within('boundary', state);
+    const existing = indices.get(key);
+    const counts = existing !== undefined || isWithin('boundary', state);
     if (counts) generated++;
-    if (known !== undefined) return known;
-    if (!counts || !within('constraint', state)) {
+    if (existing !== undefined) return existing;
+    if (!counts || !isWithin('constraint', state)) {
       outside++;
       return undefined;
     }
@@ -102,7 +102,7 @@ export function naiveCheck(
   for (let index = 0; index < states.length; index++) {
     if (states.length > limit) return undefined;
     const from = states[index] as (typeof states)[number];
-    const arrive = (decision: Decision, state: State): void => {
+    const addSuccessor = (decision: Decision, state: State): void => {
       // A state with a pending immediate choice is part of the step that led to it.
       if (openImmediateChoices(instance, state).length > 0) return explore(state, decision);
       const to = add(state, from.depth + 1);
@@ -121,11 +121,11 @@ export function naiveCheck(
         const { points, state: next, effects } = apply(instance, state, decision, { copies });
         kinds.add(decision.type);
         if (effects[0]?.type === 'failed' && effects.length > 1) kinds.add('failWrite and go on');
-        arrive(first ?? decision, next);
+        addSuccessor(first ?? decision, next);
         if (state.faults.crashes >= scope.crashes) continue;
         for (let crashAfter = 0; crashAfter < points; crashAfter++) {
           const crash = { ...decision, crashAfter } as Decision;
-          arrive(first ?? crash, apply(instance, state, crash, { copies }).state);
+          addSuccessor(first ?? crash, apply(instance, state, crash, { copies }).state);
         }
       }
     };
@@ -134,22 +134,24 @@ export function naiveCheck(
   const impossible = instance.properties.flatMap((property) => {
     if (property.kind !== 'alwaysPossible') return [];
     // A state beyond the bounds may satisfy the goal.
-    const reaches = states.map(({ state, cut }) => cut || property.goal(viewOf(instance, state)));
+    const reachesGoal = states.map(
+      ({ state, cut }) => cut || property.goal(viewOf(instance, state)),
+    );
     for (let changed = true; changed; ) {
       changed = false;
       for (const [index, { steps }] of states.entries()) {
         const now = steps.some(
-          ({ to, decision }) => reaches[to] && property.without?.(decision) !== true,
+          ({ to, decision }) => reachesGoal[to] && property.without?.(decision) !== true,
         );
-        if (!reaches[index] && now) {
-          reaches[index] = true;
+        if (!reachesGoal[index] && now) {
+          reachesGoal[index] = true;
           changed = true;
         }
       }
     }
-    const isAsked = ({ state }: { readonly state: State }): boolean =>
+    const isTrigger = ({ state }: { readonly state: State }): boolean =>
       property.from?.(viewOf(instance, state)) ?? true;
-    const isDoomed = states.some((state, index) => !reaches[index] && isAsked(state));
+    const isDoomed = states.some((state, index) => !reachesGoal[index] && isTrigger(state));
     return isDoomed ? [property.name] : [];
   });
   const depth = Math.max(...states.map((state) => state.depth)) + 1;

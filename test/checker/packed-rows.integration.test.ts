@@ -6,13 +6,13 @@ import { PackedRows, type Store } from '../../src/checker/rows/packed-rows.ts';
 /** A key of a state's columns. A column that was added later is zero in earlier states. */
 const keyOf = (values: readonly number[]): string => values.join().replace(/(,0)+$/, '');
 
-/** Adds these states and removes those for which `isRefused` is true. Each remaining state is then stored once. */
+/** Adds these states and removes those for which `isRejected` is true. Each remaining state is then stored once. */
 function fill(
   rows: PackedRows,
   states: readonly (readonly number[])[],
-  isRefused: (at: number) => boolean,
+  isRejected: (at: number) => boolean,
 ) {
-  const known = new Map<string, number>();
+  const indices = new Map<string, number>();
   for (const [at, values] of states.entries()) {
     rows.reset();
     for (let column = 0; column < values.length; column++) {
@@ -20,21 +20,21 @@ function fill(
       rows.set(column, values[column] as number);
     }
     const key = keyOf(values);
-    const before = known.get(key);
+    const before = indices.get(key);
     const added = rows.add();
     if (before !== undefined) expect(added).toBe(-1 - before);
-    else if (isRefused(at)) {
-      expect(added).toBe(known.size);
+    else if (isRejected(at)) {
+      expect(added).toBe(indices.size);
       rows.removeLast();
     } else {
-      expect(added).toBe(known.size);
-      known.set(key, added);
+      expect(added).toBe(indices.size);
+      indices.set(key, added);
     }
     rows.reset();
     for (let column = 0; column < rows.columns; column++) rows.set(column, 0);
   }
-  expect(rows.size).toBe(known.size);
-  return known;
+  expect(rows.size).toBe(indices.size);
+  return indices;
 }
 
 test.each<Store>(['exact', 'fingerprints'])(
@@ -48,9 +48,9 @@ test.each<Store>(['exact', 'fingerprints'])(
       { minLength: 50, maxLength: 400, size: 'max' },
     );
     fc.assert(
-      fc.property(states, fc.nat(5), (list, every) => {
+      fc.property(states, fc.nat(5), (list, period) => {
         const rows = new PackedRows(3, store);
-        fill(rows, list, (at) => every > 0 && at % (every + 1) === 0);
+        fill(rows, list, (at) => period > 0 && at % (period + 1) === 0);
       }),
       { seed: 8, numRuns: 60 },
     );
@@ -62,8 +62,8 @@ test('the last row can be removed right after the table has grown', () => {
     // Every other state is removed again, so that a removal happens at every table size.
     const list = Array.from({ length: 6000 }, (_, i) => [i % 2 === 0 ? i + 100_000 : i, round, 1]);
     const rows = new PackedRows(3);
-    const known = fill(rows, list, (at) => at % 2 === 0);
-    for (const [key, index] of known) {
+    const indices = fill(rows, list, (at) => at % 2 === 0);
+    for (const [key, index] of indices) {
       rows.reset();
       for (const [column, value] of key.split(',').entries()) rows.set(column, Number(value));
       const found = rows.add();

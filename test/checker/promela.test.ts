@@ -18,7 +18,7 @@ import { builtInSystem, twoPhaseCommit } from '../../src/protocols/index.ts';
 const small = { parameters: { participants: 1 }, scope: { crashes: 1, loss: false } };
 
 /** Two nodes that count to two by choices, each with a list of what it did. */
-function counting(more: Record<string, unknown> = {}) {
+function counterSystem(overrides: Record<string, unknown> = {}) {
   const machine = createMachine({
     id: 'counting',
     context: { count: 0, done: [] as string[], name: 'a */ b' },
@@ -41,7 +41,7 @@ function counting(more: Record<string, unknown> = {}) {
   return defineSystem({
     name: 'counting',
     nodes: () => ({ left: process(), right: process() }),
-    ...more,
+    ...overrides,
   } as never);
 }
 
@@ -53,7 +53,7 @@ describe('the model', () => {
   });
 
   test('has a legend for its numbers, and well-formed comments', () => {
-    const text = exportPromela(counting())?.text ?? '';
+    const text = exportPromela(counterSystem())?.text ?? '';
     expect(text).toContain('node 0 is left; its states:');
     expect(text).toContain('choose left MORE');
     expect(text).toContain('a * / b');
@@ -107,10 +107,10 @@ describe('a model is rejected', () => {
   test('for a bound that cannot be tabulated', () => {
     // Reads through structuredClone cannot be tracked.
     const constraint = (view: View) => structuredClone(view.all[0]?.node) !== undefined;
-    expect(() => exportPromela(counting({ constraint }))).not.toThrow();
+    expect(() => exportPromela(counterSystem({ constraint }))).not.toThrow();
     const cloning = ({ all }: View) =>
       all.every((item) => !item.up || structuredClone(item.context) !== null);
-    expect(() => exportPromela(counting({ constraint: cloning }))).toThrow(
+    expect(() => exportPromela(counterSystem({ constraint: cloning }))).toThrow(
       /^the constraint of "counting" cannot be written in Promela, since /,
     );
   });
@@ -122,7 +122,7 @@ describe('a model is rejected', () => {
 });
 
 describe('a predicate becomes a decision tree of queries', () => {
-  const { instance, scope } = resolveConfig(counting(), {});
+  const { instance, scope } = resolveConfig(counterSystem(), {});
   const space = new SystemSpace(instance, {
     scope,
     timing: 'asynchronous',
@@ -132,22 +132,22 @@ describe('a predicate becomes a decision tree of queries', () => {
   });
   space.begin(() => {});
   const state = withMessages(space.columns, space.row(0));
-  const learning = (predicate: (view: View) => boolean): DecisionTree =>
+  const createTree = (predicate: (view: View) => boolean): DecisionTree =>
     new DecisionTree('the predicate', predicate, new PartQueries(space.columns));
 
   /** The distinct queries of a tree. */
   function requested(predicate: (view: View) => boolean): readonly string[] | string {
-    const learnt = learning(predicate);
+    const decisionTree = createTree(predicate);
     for (let time = 0; time < 2; time++)
-      expect(learnt.answer(state, state)).toBe(predicate(state.view()));
-    if (learnt.reason !== undefined) return learnt.reason;
+      expect(decisionTree.evaluate(state, state)).toBe(predicate(state.view()));
+    if (decisionTree.reason !== undefined) return decisionTree.reason;
     const texts: string[] = [];
     const walk = (tree: Tree | undefined): void => {
       if (typeof tree !== 'object') return;
       texts.push(tree.query.text);
       for (const child of tree.branches) walk(child);
     };
-    walk(learnt.root);
+    walk(decisionTree.root);
     return texts;
   }
 
@@ -193,12 +193,12 @@ describe('a predicate becomes a decision tree of queries', () => {
     expect(
       requested(({ all }) => all[0]?.up === true && structuredClone(all[0].context) !== null),
     ).toBe('it reads the state in a way that cannot be tracked');
-    let turn = 0;
-    const fickle = ({ all, faults }: View): boolean =>
-      turn++ % 2 === 0 ? all.length > 0 : faults.crashes > 0;
-    const learnt = learning(fickle);
+    let callCount = 0;
+    const impure = ({ all, faults }: View): boolean =>
+      callCount++ % 2 === 0 ? all.length > 0 : faults.crashes > 0;
+    const decisionTree = createTree(impure);
     // The error comes from the real state, on which the predicate is called after the proxies.
-    expect(learnt.answer(state, state)).toBe(false);
-    expect(learnt.reason).toBe('it compares objects by identity');
+    expect(decisionTree.evaluate(state, state)).toBe(false);
+    expect(decisionTree.reason).toBe('it compares objects by identity');
   });
 });

@@ -103,7 +103,7 @@ export const symmetricRecipes: fc.Arbitrary<SymmetricRecipe> = fc
     rules: fc.array(rule, { minLength: 1, maxLength: 4 }),
     hub: fc.option(fc.array(rule, { minLength: 1, maxLength: 3 }), { nil: undefined }),
   })
-  .map(({ base, ...own }) => ({ ...base, ...own }));
+  .map(({ base, ...fields }) => ({ ...base, ...fields }));
 
 interface Context {
   readonly peers: readonly string[];
@@ -202,10 +202,10 @@ export function symmetricSystemOf(recipe: SymmetricRecipe): AnySystem {
   const { workers, rules, hub, recovers, timing } = recipe;
   const { order, loss, loses, reliable, duplication, idle } = recipe;
   const names = ['w1', 'w2', 'w3'].slice(0, workers);
-  const make = (id: string, own: readonly Rule[], peers: readonly string[]) => {
-    const hasTimer = own.some(({ on }) => on === 'timer');
+  const createProcess = (id: string, processRules: readonly Rule[], peers: readonly string[]) => {
+    const hasTimer = processRules.some(({ on }) => on === 'timer');
     const options = {
-      machine: machineOf(id, own, hub !== undefined),
+      machine: machineOf(id, processRules, hub !== undefined),
       input: { peers },
       delays: hasTimer ? { delay: constant(10) } : {},
       suspects: hasTimer ? { delay: peers } : {},
@@ -219,11 +219,11 @@ export function symmetricSystemOf(recipe: SymmetricRecipe): AnySystem {
     return defineProcess((recovers ? { ...options, recover } : options) as never);
   };
   const nodes = {
-    ...(hub === undefined ? {} : { hub: make('hub', hub, names) }),
+    ...(hub === undefined ? {} : { hub: createProcess('hub', hub, names) }),
     ...Object.fromEntries(
       names.map((name) => [
         name,
-        make(
+        createProcess(
           'worker',
           rules,
           names.filter((other) => other !== name),
@@ -263,8 +263,8 @@ export function symmetricSystemOf(recipe: SymmetricRecipe): AnySystem {
         'one moves at a time',
         (before, after) =>
           after.all.filter((process, index) => {
-            const was = before.all[index];
-            return process.up && was?.up === true && process.value !== was.value;
+            const previous = before.all[index];
+            return process.up && previous?.up === true && process.value !== previous.value;
           }).length < 2,
       ),
       transition(

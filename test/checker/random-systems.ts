@@ -137,7 +137,7 @@ export const recipes: fc.Arbitrary<SystemRecipe> = fc
       copies: fc.integer({ min: 1, max: 2 }),
     }),
   })
-  .map(legal);
+  .map(normalizeRecipe);
 
 /** Systems of more nodes under asynchronous timing. Many of them have tens of thousands of states. */
 export const largeRecipes: fc.Arbitrary<SystemRecipe> = fc
@@ -152,16 +152,16 @@ export const largeRecipes: fc.Arbitrary<SystemRecipe> = fc
   .map(({ recipe, nodes, rules }) => ({ ...recipe, nodes, rules, timing: 'asynchronous' }));
 
 /** Removes invalid network settings: a set loses nothing, and only a queue loses by position. */
-export function legal(recipe: SystemRecipe): SystemRecipe {
+export function normalizeRecipe(recipe: SystemRecipe): SystemRecipe {
   const { order, idle, loses } = recipe;
-  const keeps = order === 'set' || order === 'duplicating';
+  const keepsMessages = order === 'set' || order === 'duplicating';
   const queue = order === 'fifo' || order === 'mailbox';
   return {
     ...recipe,
     loss: recipe.loss && order !== 'set',
     loses: queue ? loses : 'head',
-    duplication: recipe.duplication && !keeps,
-    idle: keeps && idle === 'consume' ? 'wait' : idle,
+    duplication: recipe.duplication && !keepsMessages,
+    idle: keepsMessages && idle === 'consume' ? 'wait' : idle,
   };
 }
 
@@ -222,12 +222,12 @@ function machineOf(rules: readonly Rule[], self: number, nodes: number) {
 }
 
 /** Immediate choices lead from b to c, which has none, so that they terminate. */
-function leadingOn(rules: readonly Rule[]): readonly Rule[] {
+function withoutChoiceCycles(rules: readonly Rule[]): readonly Rule[] {
   return rules.map((rule) => (rule.on === 'CHOICE' ? { ...rule, from: 1, target: 2 } : rule));
 }
 
 /** Limits the messages in flight and the marks. The initial state always satisfies it. */
-function within({ inFlight, observed }: View): boolean {
+function isWithinBounds({ inFlight, observed }: View): boolean {
   return inFlight.length < 2 && (observed as { marks: number }).marks < 3;
 }
 
@@ -243,8 +243,8 @@ export interface Delays {
 export function systemOf(recipe: SystemRecipe, distributions?: Delays): AnySystem {
   const { nodes, rules, recovers, immediate, timing, starts, bound } = recipe;
   const { order, loss, loses, reliable, duplication, idle } = recipe;
-  const machines = rules.map((own, self) =>
-    machineOf(immediate ? leadingOn(own) : own, self, nodes),
+  const machines = rules.map((nodeRules, self) =>
+    machineOf(immediate ? withoutChoiceCycles(nodeRules) : nodeRules, self, nodes),
   );
   const processes = Object.fromEntries(
     names.slice(0, nodes).map((name, index) => {
@@ -276,7 +276,7 @@ export function systemOf(recipe: SystemRecipe, distributions?: Delays): AnySyste
     timing: distributions === undefined ? timing : 'timed',
     // The third initial state equals the first, so it is generated but not distinct.
     starts: () => (starts ? [{}, { n1: { recovered: 1 } }, { n1: { recovered: 0 } }] : [{}]),
-    ...(bound === 'none' ? {} : { [bound]: within }),
+    ...(bound === 'none' ? {} : { [bound]: isWithinBounds }),
     observe: { initial: { marks: 0 }, on: ({ marks }) => ({ marks: Math.min(3, marks + 1) }) },
     properties: [
       invariant('not all in c', ({ all }) => !all.every((process) => process.in('c'))),
@@ -302,7 +302,7 @@ export function systemOf(recipe: SystemRecipe, distributions?: Delays): AnySyste
 
 /** Selects the properties to check: the system's own, these plus liveness properties, or only its invariants. */
 export function propertiesOf(random: ReturnType<typeof systemOf>, choice: number) {
-  const endless = [
+  const liveness = [
     eventually('n1 in b', ({ all }) => all[0]?.in('b') === true),
     leadsTo(
       'a mark leads n2 to c',
@@ -310,6 +310,6 @@ export function propertiesOf(random: ReturnType<typeof systemOf>, choice: number
       ({ all }) => all[1]?.in('c') === true,
     ),
   ];
-  const safe = random.properties.filter(({ kind }) => kind === 'invariant');
-  return [random.properties, [...random.properties, ...endless], safe][choice % 3];
+  const invariants = random.properties.filter(({ kind }) => kind === 'invariant');
+  return [random.properties, [...random.properties, ...liveness], invariants][choice % 3];
 }

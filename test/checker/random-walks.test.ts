@@ -60,14 +60,18 @@ const broadcast = defineSystem({
 test('a walk crashes a node within a step, and its counterexample replays', () => {
   const faultFree = check(broadcast, { scope: { copies: 1 } });
   expect(faultFree.verdict).toBe('holds');
-  const wrong = { ...faultFree, distinct: 4000 };
-  const { verdict, properties } = withRandomWalks(broadcast, { scope: { crashes: 1 } }, wrong);
+  const wrongResult = { ...faultFree, distinct: 4000 };
+  const { verdict, properties } = withRandomWalks(
+    broadcast,
+    { scope: { crashes: 1 } },
+    wrongResult,
+  );
   expect(verdict).toBe('violated');
   expect(replay(broadcast, properties[0]?.counterexample as RunFile).same).toBe(true);
 });
 
 test('walks stay within the scope and the bounds: they never contradict the search of a random system', () => {
-  let walked = 0;
+  let walkCount = 0;
   fc.assert(
     fc.property(recipes, (recipe) => {
       const options = { scope: recipe.scope, maxStates: 500 };
@@ -81,11 +85,11 @@ test('walks stay within the scope and the bounds: they never contradict the sear
         randomWalks: true,
       });
       expect(randomWalks?.violated).toBeUndefined();
-      walked += randomWalks?.steps ?? 0;
+      walkCount += randomWalks?.steps ?? 0;
     }),
     { seed: 37, numRuns: sized(300, 20) },
   );
-  expect(walked).toBeGreaterThan(200);
+  expect(walkCount).toBeGreaterThan(200);
 });
 
 test('a check that skips every property does not hold', () => {

@@ -40,7 +40,7 @@ const callee = setup({
   on: { PING: { actions: assign({ heard: ({ context }) => Math.min(2, context.heard + 1) }) } },
 });
 
-const ping = (without: (decision: Decision) => boolean, timing: Timing = 'asynchronous') =>
+const pingSystem = (without: (decision: Decision) => boolean, timing: Timing = 'asynchronous') =>
   defineSystem({
     name: 'ping',
     nodes: () => ({
@@ -61,13 +61,13 @@ const keepsCopy = (decision: Decision) =>
   decision.type === 'deliver' && decision.duplicate === true;
 
 test('is used if messages may be lost and no predicate reads them', () => {
-  const { reduced, verdict } = check(ping(() => false));
+  const { reduced, verdict } = check(pingSystem(() => false));
   expect({ reduced, verdict }).toEqual({ reduced: true, verdict: 'holds' });
 });
 
 test('is not used if a `without` filter treats duplicating and plain deliveries differently', () => {
   // With the reduction every delivery keeps a copy, so no permitted step could deliver PING.
-  const { reduced, verdict } = check(ping(keepsCopy));
+  const { reduced, verdict } = check(pingSystem(keepsCopy));
   expect({ reduced, verdict }).toEqual({ reduced: false, verdict: 'holds' });
 });
 
@@ -85,5 +85,5 @@ test('a check that exhausts its budget reports all states found, also in a secon
 });
 
 test('is not used under synchronous timing, in which fewer messages enable more timers', () => {
-  expect(check(ping(() => false, 'synchronous')).reduced).toBe(false);
+  expect(check(pingSystem(() => false, 'synchronous')).reduced).toBe(false);
 });

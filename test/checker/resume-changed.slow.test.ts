@@ -21,7 +21,7 @@ const countsOf = ({ all }: View): string =>
   all.map((item) => (item.up ? (item.context as { count: number }).count : -1)).join();
 
 /** Two counters up to 29. The changed part behaves differently in one state of the 900. */
-function counters(changed?: Part): AnySystem {
+function counterSystem(changed?: Part): AnySystem {
   const isRare = (part: Part, view: unknown): boolean =>
     changed === part && countsOf(view as View) === '10,16';
   const machine = createMachine({
@@ -67,11 +67,11 @@ function counters(changed?: Part): AnySystem {
   }) as AnySystem;
 }
 
-function resumed(changed: Part | undefined, properties: readonly string[]) {
+function resumeCheck(changed: Part | undefined, properties: readonly string[]) {
   const file = new MemoryFile();
-  check(counters(), { properties, maxStates: 750, keeping: { to: () => file } });
+  check(counterSystem(), { properties, maxStates: 750, keeping: { to: () => file } });
   const keeping = { from: () => file.source(), to: () => new MemoryFile() };
-  return check(counters(changed), { properties, keeping });
+  return check(counterSystem(changed), { properties, keeping });
 }
 
 test.each<[Part, string]>([
@@ -84,6 +84,6 @@ test.each<[Part, string]>([
   ['widened', 'invariant'],
   ['guard', 'invariant'],
 ])('a change of the part "%s" is noticed', (part, property) => {
-  expect(resumed(undefined, [property])).toMatchObject({ verdict: 'holds', distinct: 899 });
-  expect(() => resumed(part, [property])).toThrow(/when the check was saved/);
+  expect(resumeCheck(undefined, [property])).toMatchObject({ verdict: 'holds', distinct: 899 });
+  expect(() => resumeCheck(part, [property])).toThrow(/when the check was saved/);
 });

@@ -20,13 +20,13 @@ import { MemoryFile } from './memory-file.ts';
 import { propertiesOf, recipes, systemOf } from './random-systems.ts';
 
 /** Repeatedly interrupts and resumes the check, a few budget polls later each time, until it is complete. */
-function inParts(system: AnySystem, requested: CheckOptions, looks: number, threads = 1) {
-  let shelf: MemoryFile | undefined;
+function checkInParts(system: AnySystem, requested: CheckOptions, polls: number, threads = 1) {
+  let checkpoint: MemoryFile | undefined;
   let reached = 0;
   for (let parts = 1; ; parts++) {
     const next = new MemoryFile();
-    const before = shelf;
-    let left = (looks + 1) * parts;
+    const before = checkpoint;
+    let left = (polls + 1) * parts;
     let observed: number | undefined;
     const result: CheckResult = check(system, {
       ...requested,
@@ -42,7 +42,7 @@ function inParts(system: AnySystem, requested: CheckOptions, looks: number, thre
       expect(observed ?? reached).toBeGreaterThanOrEqual(reached);
     // A check that has exhausted its state budget will not get further.
     if (next.parts.length === 0 || left > 0) return { result, parts };
-    shelf = next;
+    checkpoint = next;
     reached = result.distinct;
   }
 }
@@ -51,7 +51,7 @@ describe('a resumed check', () => {
   it('gives the same result as an uninterrupted one on random systems', () => {
     const observed = { twice: 0, once: 0, whole: 0 };
     fc.assert(
-      fc.property(recipes, fc.nat(), fc.nat(20), (recipe, choice, looks) => {
+      fc.property(recipes, fc.nat(), fc.nat(20), (recipe, choice, polls) => {
         const random = systemOf(recipe);
         const properties = propertiesOf(random, choice);
         const system = { ...random, properties } as AnySystem;
@@ -66,10 +66,12 @@ describe('a resumed check', () => {
         try {
           full = check(system, requested);
         } catch (error) {
-          expect(() => inParts(system, requested, looks)).toThrow(String((error as Error).message));
+          expect(() => checkInParts(system, requested, polls)).toThrow(
+            String((error as Error).message),
+          );
           return;
         }
-        const { result, parts } = inParts(system, requested, looks);
+        const { result, parts } = checkInParts(system, requested, polls);
         expect(JSON.stringify(result)).toBe(JSON.stringify(full));
         observed[parts > 2 ? 'twice' : parts > 1 ? 'once' : 'whole']++;
       }),
@@ -99,9 +101,9 @@ describe('a resumed check', () => {
     ],
   ] as const)(
     'and on a protocol, with another number of threads: %s',
-    (_, system, requested, looks) => {
+    (_, system, requested, polls) => {
       const full = check(system as AnySystem, requested);
-      const { result, parts } = inParts(system as AnySystem, requested, looks, 3);
+      const { result, parts } = checkInParts(system as AnySystem, requested, polls, 3);
       expect(parts).toBeGreaterThan(2);
       expect(JSON.stringify(result)).toBe(JSON.stringify(full));
     },
@@ -121,7 +123,7 @@ describe('a resumed check', () => {
       ],
     });
     const requested = { scope: { crashes: 1, copies: 1 }, stopAtViolation: false };
-    const { result, parts } = inParts(system as AnySystem, requested, 2);
+    const { result, parts } = checkInParts(system as AnySystem, requested, 2);
     expect(parts).toBeGreaterThan(1);
     expect(result.lostContexts).toEqual([{ property: 'none', process: 'p' }]);
     expect(JSON.stringify(result)).toBe(JSON.stringify(check(system, requested)));
@@ -129,7 +131,7 @@ describe('a resumed check', () => {
 
   it("restores the timers' fairness obligations", () => {
     // Under synchronous timing a timer is known before it fires, since it waits for other steps.
-    const asking = createMachine({
+    const clientMachine = createMachine({
       initial: 'asks',
       states: {
         asks: {
@@ -141,7 +143,7 @@ describe('a resumed check', () => {
         rests: { on: { GO: 'asks' } },
       },
     });
-    const answering = createMachine({
+    const serverMachine = createMachine({
       initial: 'idle',
       states: {
         idle: { on: { ASK: 'busy' } },
@@ -155,8 +157,8 @@ describe('a resumed check', () => {
     const system = defineSystem({
       name: 'answers',
       nodes: () => ({
-        one: defineProcess({ machine: asking, choices: [{ event: { type: 'GO' } }] }),
-        other: defineProcess({ machine: answering }),
+        one: defineProcess({ machine: clientMachine, choices: [{ event: { type: 'GO' } }] }),
+        other: defineProcess({ machine: serverMachine }),
       }),
       network: { loss: true },
       timing: 'synchronous',
@@ -169,26 +171,26 @@ describe('a resumed check', () => {
       ],
     });
     const requested = { scope: { copies: 1 }, stopAtViolation: false };
-    const { result, parts } = inParts(system as AnySystem, requested, 0);
+    const { result, parts } = checkInParts(system as AnySystem, requested, 0);
     expect(parts).toBeGreaterThan(2);
     expect(JSON.stringify(result)).toBe(JSON.stringify(check(system, requested)));
   });
 
   it('is rejected if a step or a property has changed', () => {
     const parameters = { participants: 2 };
-    const shelf = new MemoryFile();
-    check(twoPhaseCommit, { parameters, maxStates: 1000, keeping: { to: () => shelf } });
-    const goOn = (system: AnySystem): CheckResult =>
+    const checkpoint = new MemoryFile();
+    check(twoPhaseCommit, { parameters, maxStates: 1000, keeping: { to: () => checkpoint } });
+    const resume = (system: AnySystem): CheckResult =>
       check(system, {
         parameters,
-        keeping: { from: () => shelf.source(), to: () => new MemoryFile() },
+        keeping: { from: () => checkpoint.source(), to: () => new MemoryFile() },
       });
     const changed = variant(twoPhaseCommit, 'changed', {
       properties: [
         invariant('AC1 agreement', ({ all }) => !all.some((item) => item.in('working'))),
       ],
     });
-    expect(() => goOn(changed)).toThrow(/its properties have changed; start the check again/);
-    expect(goOn(twoPhaseCommit).verdict).toBe('holds');
+    expect(() => resume(changed)).toThrow(/its properties have changed; start the check again/);
+    expect(resume(twoPhaseCommit).verdict).toBe('holds');
   });
 });

@@ -6,23 +6,23 @@ import { type AnySystem, type CheckOptions, check, run, uniform } from '../../sr
 import { isUserError } from '../../src/model/data/errors.ts';
 import { deepSized } from '../sizes.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
-import { legal, propertiesOf, recipes, systemOf } from './random-systems.ts';
+import { normalizeRecipe, propertiesOf, recipes, systemOf } from './random-systems.ts';
 
 /** A property that a run shows to be violated, or reached. */
-const isShown = ({ kind, verdict }: { readonly kind: string; readonly verdict: string }) =>
+const isWitnessed = ({ kind, verdict }: { readonly kind: string; readonly verdict: string }) =>
   verdict === (kind === 'reachable' ? 'holds' : 'violated');
 
 /**
  * The properties that the run violates and the check does not; undefined if the run violates none or the check does not
  * finish.
  */
-function denied(system: AnySystem, seed: number, more: CheckOptions = {}) {
+function missedByCheck(system: AnySystem, seed: number, overrides: CheckOptions = {}) {
   const short = { crashPoints: false, beginsBeforeMs: 30, lastsAtMostMs: 20 } as const;
   const generated = schedules(system, { kinds: ['crash', 'partition'], atMost: 2, ...short });
   const [faults = []] = fc.sample(generated, { seed, numRuns: 1 });
   const result = run(system, { seed, faults, horizonMs: 40, latency: uniform(6, 20) });
-  const shown = result.properties.filter(isShown).map(({ name }) => name);
-  if (shown.length === 0) return undefined;
+  const witnessed = result.properties.filter(isWitnessed).map(({ name }) => name);
+  if (witnessed.length === 0) return undefined;
   const scope = { ...result.end.faults, copies: 4 };
   const requested = {
     scope,
@@ -30,10 +30,10 @@ function denied(system: AnySystem, seed: number, more: CheckOptions = {}) {
     stopAtViolation: false,
     maxStates: 3000,
   } as const;
-  const { properties, complete } = check(system, { ...requested, ...more });
+  const { properties, complete } = check(system, { ...requested, ...overrides });
   if (!complete) return undefined;
-  const found = properties.filter(isShown).map(({ name }) => name);
-  return { shown, faults, denied: shown.filter((name) => !found.includes(name)) };
+  const found = properties.filter(isWitnessed).map(({ name }) => name);
+  return { shown: witnessed, faults, denied: witnessed.filter((name) => !found.includes(name)) };
 }
 
 test('of random systems', () => {
@@ -41,9 +41,12 @@ test('of random systems', () => {
   const distributions = { delay: uniform(5, 15), after: uniform(5, 15), clock: false };
   fc.assert(
     fc.property(recipes, fc.nat(1000), (recipe, seed) => {
-      const random = systemOf(legal({ ...recipe, bound: 'none', starts: false }), distributions);
+      const random = systemOf(
+        normalizeRecipe({ ...recipe, bound: 'none', starts: false }),
+        distributions,
+      );
       const system = { ...random, properties: propertiesOf(random, 1) } as AnySystem;
-      const found = denied(system, seed);
+      const found = missedByCheck(system, seed);
       if (found === undefined) return;
       expect(found.denied).toEqual([]);
       observed.compared++;
@@ -60,7 +63,7 @@ test('of random symmetric systems, under symmetry reduction', () => {
     fc.property(symmetricRecipes, fc.nat(1000), (recipe, seed) => {
       const system = symmetricSystemOf(recipe);
       try {
-        const found = denied(system, seed, { symmetry: true });
+        const found = missedByCheck(system, seed, { symmetry: true });
         if (found === undefined) return;
         expect(found.denied).toEqual([]);
         compared++;

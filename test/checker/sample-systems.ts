@@ -16,7 +16,7 @@ import {
   uniform,
   write,
 } from '../../src/index.ts';
-import type { Any } from './second-nodes.ts';
+import type { Any } from './reference-nodes.ts';
 
 interface SampleSystem {
   readonly system: AnySystem;
@@ -35,9 +35,9 @@ const sends = (to: string, ...types: readonly string[]): Any => ({
 function sampleSystem(
   name: string,
   processes: Readonly<Record<string, Any>>,
-  properties: (make: Any) => readonly Any[],
+  properties: (builders: Any) => readonly Any[],
   verdicts: SampleSystem['verdicts'],
-  more: object = {},
+  overrides: object = {},
 ): SampleSystem {
   const nodes = () =>
     Object.fromEntries(
@@ -47,12 +47,12 @@ function sampleSystem(
       ]),
     );
   return {
-    system: defineSystem({ name, nodes, properties, ...more } as never) as AnySystem,
+    system: defineSystem({ name, nodes, properties, ...overrides } as never) as AnySystem,
     verdicts,
   };
 }
 
-const ticked = { timing: 'timed', scope: { tickMs: 10, latency: 0 } };
+const timedOptions = { timing: 'timed', scope: { tickMs: 10, latency: 0 } };
 
 /** A ticket costs two coins, and three are put in. */
 const kiosk = sampleSystem(
@@ -235,7 +235,7 @@ const caller = sampleSystem(
     'not before the alarm': 'holds',
     'an alarm in the second wait': 'violated',
   },
-  ticked,
+  timedOptions,
 );
 
 /** Names of Object.prototype properties, names in other scripts, and wildcards. */
@@ -362,7 +362,7 @@ const clock = sampleSystem(
     invariant('once', ({ processes }: Any) => !processes.clock.in('twice')),
   ],
   { rings: 'holds', 'between 40 and 60 ms': 'holds', once: 'holds' },
-  ticked,
+  timedOptions,
 );
 
 /** The courier arrives after 10 ms by car, or after 20 to 40 by bike; the shop is open for 30. */
@@ -398,7 +398,7 @@ const courier = sampleSystem(
     reachable('late', ({ all: [one] }: Any) => one.in('way.open') && one.in('shop.shut')),
   ],
   { there: 'holds', 'in time': 'violated', 'not lost': 'holds', late: 'holds' },
-  ticked,
+  timedOptions,
 );
 
 /** Each worker has a timer of its own. */
@@ -467,12 +467,13 @@ const transfer = sampleSystem(
     },
   },
   ({ invariant, reachable, alwaysPossible, eventually }) => {
-    const has = (list: string) => (view: Any) => view.records('bank').durable.join() === list;
+    const hasRecords = (list: string) => (view: Any) =>
+      view.records('bank').durable.join() === list;
     return [
-      invariant('no credit alone', (view: Any) => !has('credit')(view)),
-      reachable('a debit alone', has('debit')),
-      alwaysPossible('both', has('debit,credit')),
-      eventually('both in the end', has('debit,credit')),
+      invariant('no credit alone', (view: Any) => !hasRecords('credit')(view)),
+      reachable('a debit alone', hasRecords('debit')),
+      alwaysPossible('both', hasRecords('debit,credit')),
+      eventually('both in the end', hasRecords('debit,credit')),
     ];
   },
   {
@@ -486,7 +487,7 @@ const transfer = sampleSystem(
 );
 
 /** A targetless transition keeps the timer running; one that re-enters the state restarts it. */
-const watch = (type: 'soft' | 'hard'): SampleSystem =>
+const watchdogSample = (type: 'soft' | 'hard'): SampleSystem =>
   sampleSystem(
     `watchdog with ${type} beats`,
     {
@@ -521,7 +522,7 @@ const watch = (type: 'soft' | 'hard'): SampleSystem =>
     },
     ({ invariant }) => [invariant('alive', ({ processes }: Any) => !processes.watch.in('dead'))],
     { alive: type === 'hard' ? 'holds' : 'violated' },
-    ticked,
+    timedOptions,
   );
 
 export const sampleSystems: readonly SampleSystem[] = [
@@ -536,6 +537,6 @@ export const sampleSystems: readonly SampleSystem[] = [
   courier,
   { ...office, instances: ['office/worker/x', 'office/worker/y'] },
   transfer,
-  watch('soft'),
-  watch('hard'),
+  watchdogSample('soft'),
+  watchdogSample('hard'),
 ];

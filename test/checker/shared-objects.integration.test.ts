@@ -16,7 +16,12 @@ import {
   write,
 } from '../../src/index.ts';
 import { deepSized } from '../sizes.ts';
-import { type Changing, readBySequences, readInAbstractSystem, readInMachine } from './changing.ts';
+import {
+  type ChangingData,
+  readBySequences,
+  readInAbstractSystem,
+  readInMachine,
+} from './changing-data.ts';
 
 interface Job {
   readonly id: number;
@@ -36,30 +41,30 @@ const changes: readonly ((jobs: Jobs) => Jobs)[] = [
   (jobs) => ({ ...jobs, queue: jobs.queue.slice(1) }),
   (jobs) => ({ ...jobs, queue: jobs.queue.toReversed() }),
 ];
-const readings: readonly ((jobs: Jobs) => unknown)[] = [
+const readers: readonly ((jobs: Jobs) => unknown)[] = [
   ({ queue, current }) => queue.includes(current as Job),
   ({ queue, current }) => queue.indexOf(current as Job),
   ({ queue, current }) => queue.filter((job) => job !== current).length,
   ({ queue }) => new Set(queue).size,
 ];
-const readable = ['true', 'false', '-1', '0', '1', '2', '3', '4'];
+const possibleResults = ['true', 'false', '-1', '0', '1', '2', '3', '4'];
 
 test.each([
   ['a machine', readInMachine<Jobs>],
-  ['a machine under timed timing', (one: Changing<Jobs>) => readInMachine(one, 'timed')],
-  ['a machine that reads its clock', (one: Changing<Jobs>) => readInMachine(one, 'clock')],
+  ['a machine under timed timing', (one: ChangingData<Jobs>) => readInMachine(one, 'timed')],
+  ['a machine that reads its clock', (one: ChangingData<Jobs>) => readInMachine(one, 'clock')],
   ['an abstract system', readInAbstractSystem<Jobs>],
 ])('exactly the behaviours that %s gets from shared objects are found', (_, found) => {
   let different = 0;
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.constantFrom(...changes), { minLength: 2, maxLength: 4 }),
-      fc.constantFrom(...readings),
+      fc.constantFrom(...readers),
       (chosen, read) => {
         const initial = { queue: [], current: null };
-        const changing = { initial, changes: chosen, read, readable, mostChanges: 4 };
-        const expected = readBySequences<Jobs>(changing);
-        expect(found(changing)).toEqual(expected);
+        const spec = { initial, changes: chosen, read, readable: possibleResults, mostChanges: 4 };
+        const expected = readBySequences<Jobs>(spec);
+        expect(found(spec)).toEqual(expected);
         if (expected.length > 1) different++;
       },
     ),
@@ -69,7 +74,7 @@ test.each([
 });
 
 /** A shop that sends the same order `times` times, and a bank that identifies orders by object identity. */
-const forgetful = (times: number) =>
+const resendingSystem = (times: number) =>
   defineSystem({
     name: 'forgetful',
     nodes: () => ({
@@ -107,7 +112,7 @@ const forgetful = (times: number) =>
   }) as AnySystem;
 
 test.each([1, 2])('a message is a new object on each delivery (%i at first)', (times) => {
-  const system = forgetful(times);
+  const system = resendingSystem(times);
   expect(check(system).verdict).toBe('violated');
   expect(run(system, { seed: 1 }).verdict).toBe('violated');
 });

@@ -49,7 +49,7 @@ const counter = (bugAt: number): AnySystem =>
     properties: ({ invariant }) => [invariant('no bug', (view) => countOf(view as View) !== bugAt)],
   });
 
-const upTo = (limit: number, reaches = {}): Stage => ({
+const stageUpTo = (limit: number, reaches = {}): Stage => ({
   description: `up to ${limit}`,
   parameters: { limit },
   reaches,
@@ -59,7 +59,7 @@ const options = { pulse: () => true, onStage: () => {} };
 test('holds with the bounds of the last stage, if every stage holds and sampling finds nothing', () => {
   const staged = checkInStages(
     counter(500),
-    [upTo(2), upTo(5, { three: (view: View) => countOf(view) === 3 })],
+    [stageUpTo(2), stageUpTo(5, { three: (view: View) => countOf(view) === 3 })],
     options,
   );
   expect(staged.result).toMatchObject({ verdict: 'holds', parameters: { limit: 5 }, distinct: 6 });
@@ -76,7 +76,7 @@ test.each([
   [30, 'deviations', 1_000_000],
   [60, 'walks', 1_000_000],
 ])('a bug at step %i is found by %s, and replays', (bugAt, foundBy, limit) => {
-  const { result, sampling } = checkInStages(counter(bugAt), [upTo(2), upTo(5)], options);
+  const { result, sampling } = checkInStages(counter(bugAt), [stageUpTo(2), stageUpTo(5)], options);
   expect([result.verdict, sampling?.foundBy, result.parameters.limit]).toEqual([
     'violated',
     foundBy,
@@ -89,7 +89,7 @@ test.each([
 test('a stage that misses its milestone, or is never searched, gives unknown', () => {
   const vacuous = checkInStages(
     counter(500),
-    [upTo(2, { three: (view: View) => countOf(view) === 3 })],
+    [stageUpTo(2, { three: (view: View) => countOf(view) === 3 })],
     { ...options, pulse: () => true },
   );
   expect([vacuous.result.verdict, vacuous.stages[0]?.reached]).toEqual([
@@ -100,7 +100,7 @@ test('a stage that misses its milestone, or is never searched, gives unknown', (
   const onStage = () => {
     isStopped = true;
   };
-  const stopped = checkInStages(counter(500), [upTo(2), upTo(400), upTo(401)], {
+  const stopped = checkInStages(counter(500), [stageUpTo(2), stageUpTo(400), stageUpTo(401)], {
     onStage,
     pulse: () => !isStopped,
   });
@@ -111,7 +111,7 @@ test('a stage that misses its milestone, or is never searched, gives unknown', (
 });
 
 /** The receiver gets three messages, and `isWrong` judges their order. */
-const ordering = (isWrong: (order: string, crashes: number) => boolean): AnySystem =>
+const orderingSystem = (isWrong: (order: string, crashes: number) => boolean): AnySystem =>
   defineSystem({
     name: 'ordering',
     nodes: () => ({
@@ -144,7 +144,7 @@ test.each([
   ['cba', 2],
 ])('the order %s needs %i deviations: no lower bound is claimed for it', (wrong, needed) => {
   const config = resolveConfig(
-    ordering((order) => order === wrong),
+    orderingSystem((order) => order === wrong),
     {},
   );
   const model = systemWalkable(config, {});
@@ -156,7 +156,7 @@ test.each([
 });
 
 test('a result within smaller bounds never turns unknown for the declared scope into holds', () => {
-  const system = { ...ordering(() => false), scope: { crashes: 2 } };
+  const system = { ...orderingSystem(() => false), scope: { crashes: 2 } };
   const { result, stages } = checkSmaller(system, check(system, { maxStates: 5 }), options);
   expect(result.verdict).toBe('unknown');
   expect(stages.map(({ verdict, scope }) => [verdict, scope])).toEqual([

@@ -17,25 +17,25 @@ import {
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 
 /** Which members a predicate reads; `first` and `last` break the symmetry. */
-interface Look {
+interface PredicateSpec {
   readonly who: 'some' | 'every' | 'first' | 'last';
   readonly state: 'a' | 'b' | 'c';
 }
 
 const state = fc.constantFrom('a' as const, 'b' as const, 'c' as const);
-const fairLook: fc.Arbitrary<Look> = fc.record({
+const symmetricSpec: fc.Arbitrary<PredicateSpec> = fc.record({
   who: fc.constantFrom('some' as const, 'every' as const),
   state,
 });
-const partialLook: fc.Arbitrary<Look> = fc.record({
+const asymmetricSpec: fc.Arbitrary<PredicateSpec> = fc.record({
   who: fc.constantFrom('first' as const, 'last' as const),
   state,
 });
 /** Usually only one predicate breaks the symmetry, so that the comparison of each predicate is tested. */
-const looks = fc
+const predicateSpecs = fc
   .record({
-    fair: fc.tuple(fairLook, fairLook, fairLook),
-    partial: partialLook,
+    fair: fc.tuple(symmetricSpec, symmetricSpec, symmetricSpec),
+    partial: asymmetricSpec,
     at: fc.nat(5),
   })
   .map(({ fair: [main, from, premise], partial, at }) => ({
@@ -50,7 +50,7 @@ const claims = fc
       ...(['invariant', 'reachable', 'transition'] as const),
       ...(['alwaysPossible', 'alwaysPossible', 'alwaysPossible'] as const),
     ),
-    looks,
+    looks: predicateSpecs,
     hasFrom: fc.boolean(),
     hasPremise: fc.boolean(),
   })
@@ -64,8 +64,8 @@ type Claim = typeof claims extends fc.Arbitrary<infer C> ? C : never;
 
 /** The property over states that record whether each member is in `a`, `b` or `c`. */
 function propertyOf<V>(claim: Claim, members: (view: V) => readonly (string | undefined)[]) {
-  const of =
-    ({ who, state }: Look) =>
+  const predicateOf =
+    ({ who, state }: PredicateSpec) =>
     (view: V): boolean => {
       const responses = members(view).map((item) => item === state);
       if (who === 'some') return responses.includes(true);
@@ -74,19 +74,22 @@ function propertyOf<V>(claim: Claim, members: (view: V) => readonly (string | un
         : responses.at(who === 'first' ? 0 : -1) === true;
     };
   const { kind, main, from, premise } = claim;
-  const common = { kind, name: kind, ...(premise && { premise: of(premise) }) };
-  const holds = of(main);
+  const common = { kind, name: kind, ...(premise && { premise: predicateOf(premise) }) };
+  const holds = predicateOf(main);
   const predicates = {
     invariant: { holds },
     reachable: { holds },
     transition: { allows: (before: V, after: V) => !holds(before) || holds(after) },
-    alwaysPossible: { goal: holds, ...(from && { from: of(from) }) },
+    alwaysPossible: { goal: holds, ...(from && { from: predicateOf(from) }) },
   }[kind];
   return { ...common, ...predicates } as unknown as Property<V>;
 }
 
 /** The results of both checks, or the reason why symmetry reduction was rejected. */
-function compared(system: AnySystem | AnyTransitionSystem, options: object): 'same' | 'refused' {
+function compareChecks(
+  system: AnySystem | AnyTransitionSystem,
+  options: object,
+): 'same' | 'refused' {
   const verdicts = ({ properties }: CheckResult) =>
     properties.map(({ verdict, exercised }) => ({ verdict, exercised }));
   const all = { ...options, stopAtViolation: false };
@@ -150,7 +153,7 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
     const observed = { same: 0, refused: 0 };
     fc.assert(
       fc.property(rules, claims, (moves, claim) => {
-        observed[compared(abstractSystem(moves, claim), {})]++;
+        observed[compareChecks(abstractSystem(moves, claim), {})]++;
       }),
       { seed: 1, numRuns: 600 },
     );
@@ -166,8 +169,10 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
       premise: { who: 'some', state: 'a' },
     } as const;
     const moves = [{ from: 0, to: 1, beside: undefined }];
-    expect(compared(abstractSystem(moves, claim), {})).toBe('refused');
-    expect(compared(abstractSystem(moves, { ...claim, from: claim.premise }), {})).toBe('same');
+    expect(compareChecks(abstractSystem(moves, claim), {})).toBe('refused');
+    expect(compareChecks(abstractSystem(moves, { ...claim, from: claim.premise }), {})).toBe(
+      'same',
+    );
   });
 
   it('of systems of machines', () => {
@@ -182,7 +187,7 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
         const requested = { ...system, properties: [propertyOf<View>(claim, members)] };
         const { scope } = recipe;
         if (!check(requested, { scope, maxStates: 100, stopAtViolation: false }).complete) return;
-        observed[compared(requested, { scope })]++;
+        observed[compareChecks(requested, { scope })]++;
       }),
       { seed: 1, numRuns: 100 },
     );

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CheckResult, check, instantiate, type RunFile, replay } from '../../src/index.ts';
 import { sized } from '../sizes.ts';
-import { expectedOf, naiveCheck } from './naive.ts';
+import { expectedViolations, naiveCheck } from './naive.ts';
 import { naiveOrbits } from './naive-orbits.ts';
 import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 
@@ -36,9 +36,9 @@ describe('symmetry reduction and a naive unreduced search', () => {
         const naive = naiveCheck(system, scope, limit);
         if (naive === undefined) return;
         const options = { scope, symmetry: true, stopAtViolation: false, maxStates: 2 * limit };
-        let fast: CheckResult;
+        let reduced: CheckResult;
         try {
-          fast = check(system, { ...options, reduce: false });
+          reduced = check(system, { ...options, reduce: false });
         } catch (error) {
           // The only case that a crash between two sends leaves undecided; see docs/semantics.md.
           expect(String(error)).toContain('depends on a crash between two messages');
@@ -47,13 +47,13 @@ describe('symmetry reduction and a naive unreduced search', () => {
         }
         const names = system.symmetry?.({})[0] as readonly string[];
         const { orbits, versions, depth } = naiveOrbits(instantiate(system), naive.states, names);
-        expect(fast.complete).toBe(true);
-        expect([fast.distinct, fast.depth]).toEqual([orbits, depth]);
-        expect(fast.symmetry).toEqual([names]);
+        expect(reduced.complete).toBe(true);
+        expect([reduced.distinct, reduced.depth]).toEqual([orbits, depth]);
+        expect(reduced.symmetry).toEqual([names]);
         // Every permutation of a reachable state is reachable, except after a crash between two sends.
         if (scope.crashes === 0) expect(versions).toBe(naive.distinct);
-        expect(violated(fast)).toEqual(expectedOf(naive, fast));
-        for (const { name, kind, counterexample } of fast.properties) {
+        expect(violated(reduced)).toEqual(expectedViolations(naive, reduced));
+        for (const { name, kind, counterexample } of reduced.properties) {
           if (counterexample === undefined) continue;
           const file = counterexample as RunFile;
           const replayed = replay(system, file);
@@ -65,9 +65,9 @@ describe('symmetry reduction and a naive unreduced search', () => {
         }
         // Dominated steps are skipped only in this case.
         if (recipe.order === 'unordered' && recipe.loss)
-          expect(violated(check(system, options))).toEqual(violated(fast));
+          expect(violated(check(system, options))).toEqual(violated(reduced));
         observed.compared++;
-        if (fast.distinct < naive.distinct) observed.smaller++;
+        if (reduced.distinct < naive.distinct) observed.smaller++;
         if (scope.crashes > 0) observed.crashes++;
         if (recipe.hub !== undefined) observed.hubs++;
         if (recipe.workers === 3) observed.threes++;

@@ -42,10 +42,12 @@ describe('an asymmetric system is rejected with an explanation', () => {
   });
 
   it('the lowest name wins', () => {
-    const hear = assign(({ context, event }: { context: HubContext; event: unknown }) => ({
+    const recordSender = assign(({ context, event }: { context: HubContext; event: unknown }) => ({
       seen: [...(context.seen as readonly string[]), from(event)].sort().slice(0, 1),
     }));
-    expect(text(greetings({ hub: { actions: { hear } } }))).toContain('is not symmetric in w');
+    expect(text(greetings({ hub: { actions: { hear: recordSender } } }))).toContain(
+      'is not symmetric in w',
+    );
   });
 
   it('a numeric index per node', () => {
@@ -61,12 +63,17 @@ describe('an asymmetric system is rejected with an explanation', () => {
   });
 
   it('a choice, an operation, or a recovery that only one of them has', () => {
-    const third = (options: object) => (_: string, index: number) => (index === 2 ? options : {});
-    const none = { choices: [{ event: { type: 'GREET' }, weight: 0 }] };
-    expect(text(greetings({ process: third(none) }))).toMatch(/w2 and w3.*choose w[23] GREET/);
+    const onlyThird = (options: object) => (_: string, index: number) =>
+      index === 2 ? options : {};
+    const zeroWeight = { choices: [{ event: { type: 'GREET' }, weight: 0 }] };
+    expect(text(greetings({ process: onlyThird(zeroWeight) }))).toMatch(
+      /w2 and w3.*choose w[23] GREET/,
+    );
     const requested = { operations: [{ type: 'ASK' }] };
-    expect(text(greetings({ process: third(requested) }))).toMatch(/w2 and w3.*invoke w[23] ASK/);
-    const recovering = third({ recover: () => ({ found: true }) });
+    expect(text(greetings({ process: onlyThird(requested) }))).toMatch(
+      /w2 and w3.*invoke w[23] ASK/,
+    );
+    const recovering = onlyThird({ recover: () => ({ found: true }) });
     expect(text(greetings({ process: recovering }), { scope: { crashes: 1 } })).toMatch(
       /w2 and w3.*restart w[23]/,
     );
@@ -161,7 +168,7 @@ describe('an asymmetric system is rejected with an explanation', () => {
     );
     expect(requested({}, { timing: 'timed' })).toContain('under timed timing');
     expect(requested({}, { counterexamples: 2 })).toContain('request only one');
-    const many = Array.from({ length: 8 }, (_, index) => `m${index}`);
-    expect(() => symmetricSets([many], 'many', many)).toThrow('40320 permutations');
+    const members = Array.from({ length: 8 }, (_, index) => `m${index}`);
+    expect(() => symmetricSets([members], 'many', members)).toThrow('40320 permutations');
   });
 });

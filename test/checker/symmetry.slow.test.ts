@@ -83,7 +83,7 @@ describe('a canonical form', () => {
   });
 
   it('distinguishes references between nodes that are individually alike', () => {
-    const four = ['f1', 'f2', 'f3', 'f4'];
+    const memberIds = ['f1', 'f2', 'f3', 'f4'];
     const friend = setup({
       types: {
         context: {} as { readonly friend: string | null },
@@ -106,27 +106,28 @@ describe('a canonical form', () => {
       name: 'friends',
       nodes: () =>
         Object.fromEntries(
-          four.map((id) => {
-            const others = four.filter((other) => other !== id);
+          memberIds.map((id) => {
+            const others = memberIds.filter((other) => other !== id);
             const choices = others.map((who) => ({ event: { type: 'BEFRIEND' as const, who } }));
             return [id, defineProcess({ machine: friend, choices })];
           }),
         ),
-      symmetry: () => [four],
+      symmetry: () => [memberIds],
     }) as AnySystem;
     // Each of four nodes points to another node (1 to 4) or to none (0). The orbits are counted by brute force.
     const all = Array.from({ length: 5 ** 4 }, (_, code) =>
-      four.map((_, place) => Math.floor(code / 5 ** place) % 5),
-    ).filter((friends) => friends.every((whom, place) => whom !== place + 1));
+      memberIds.map((_, position) => Math.floor(code / 5 ** position) % 5),
+    ).filter((friends) => friends.every((friendIndex, position) => friendIndex !== position + 1));
     const orbit = (friends: readonly number[]) =>
       permutationsOf([0, 1, 2, 3])
         .map((to) => {
           const image: number[] = [];
-          for (const [place, whom] of friends.entries())
-            image[to[place] as number] = whom === 0 ? 0 : (to[whom - 1] as number) + 1;
+          for (const [position, friendIndex] of friends.entries())
+            image[to[position] as number] =
+              friendIndex === 0 ? 0 : (to[friendIndex - 1] as number) + 1;
           return image.join();
         })
-        .reduce((least, item) => (item < least ? item : least));
+        .reduce((min, item) => (item < min ? item : min));
     expect(check(system).distinct).toBe(all.length);
     expect(orbits(system).distinct).toBe(new Set(all.map(orbit)).size);
   });
@@ -146,23 +147,23 @@ describe('names are permuted', () => {
   const plain = orbits(greetings()).distinct;
 
   it('in lists that are sets sorted by name', () => {
-    const hear = assign(({ context, event }) => ({
+    const recordSender = assign(({ context, event }) => ({
       seen: names.filter(
         (name) => name === from(event) || (context.seen as readonly string[]).includes(name),
       ),
     }));
-    const { distinct } = orbits(greetings({ hub: { actions: { hear } } }));
+    const { distinct } = orbits(greetings({ hub: { actions: { hear: recordSender } } }));
     expect(distinct).toBeGreaterThan(plain);
     expect(
-      check(greetings({ hub: { actions: { hear } } }), { reduce: false }).distinct,
+      check(greetings({ hub: { actions: { hear: recordSender } } }), { reduce: false }).distinct,
     ).toBeGreaterThan(2 * distinct);
   });
 
   it('in lists in arrival order, which are detected as sequences', () => {
-    const hear = assign(({ context, event }) => ({
+    const recordSender = assign(({ context, event }) => ({
       seen: [...(context.seen as readonly string[]), from(event)],
     }));
-    const system = greetings({ hub: { actions: { hear } } });
+    const system = greetings({ hub: { actions: { hear: recordSender } } });
     const sequences = orbits(system).distinct;
     // All arrival orders form one orbit, with six states in which every greeting was received.
     expect(check(system, { reduce: false }).distinct).toBeGreaterThan(3 * sequences);
@@ -170,7 +171,7 @@ describe('names are permuted', () => {
   });
 
   it('in keys, messages, records and observer states', () => {
-    const hear = assign(({ context, event }) => ({
+    const recordSender = assign(({ context, event }) => ({
       seen: { ...(context.seen as object), [from(event)]: from(event) },
     }));
     const system = greetings({
@@ -182,7 +183,7 @@ describe('names are permuted', () => {
           write: emit(({ context }) => write({ by: context.self }, 'forced')),
         },
       },
-      hub: { actions: { hear } },
+      hub: { actions: { hear: recordSender } },
       input: (self) => ({ self }),
       system: {
         observe: {
@@ -209,18 +210,18 @@ describe('names are permuted', () => {
           defineProcess({ machine: climber, choices: [{ event: { type: 'CLIMB' } }] }),
         ]),
       );
-    const climbing = (symmetry: readonly (readonly string[])[]) =>
+    const climberOrbits = (symmetry: readonly (readonly string[])[]) =>
       orbits(defineSystem({ name: 'climbing', nodes, symmetry: () => symmetry }) as AnySystem);
     // Four nodes with three heights each give 3^4 states. A symmetric pair has 6 multisets instead of 9 states.
     expect(check(defineSystem({ name: 'climbing', nodes })).distinct).toBe(81);
-    expect(climbing([['a1', 'a2']]).distinct).toBe(6 * 9);
+    expect(climberOrbits([['a1', 'a2']]).distinct).toBe(6 * 9);
     expect(
-      climbing([
+      climberOrbits([
         ['a1', 'a2'],
         ['b1', 'b2'],
       ]).distinct,
     ).toBe(6 * 6);
-    expect(climbing([['a1', 'a2', 'b1', 'b2']]).distinct).toBe(15);
+    expect(climberOrbits([['a1', 'a2', 'b1', 'b2']]).distinct).toBe(15);
   });
 
   it('on nodes with several processes and with families keyed by names', () => {
@@ -347,15 +348,15 @@ describe('a crash between two messages to different nodes', () => {
       over: {},
     },
   });
-  const deaf = setup({}).createMachine({ id: 'deaf' });
+  const sink = setup({}).createMachine({ id: 'deaf' });
   const text = ({ inFlight }: View) => inFlight.length > 0;
   const broadcast = (without?: (decision: Decision) => boolean) =>
     defineSystem({
       name: 'broadcast',
       nodes: () => ({
         hub: defineProcess({ machine: twice, operations: [{ type: 'BOTH' }] }),
-        w1: defineProcess({ machine: deaf }),
-        w2: defineProcess({ machine: deaf }),
+        w1: defineProcess({ machine: sink }),
+        w2: defineProcess({ machine: sink }),
       }),
       network: { order: 'set' },
       symmetry: () => [['w1', 'w2']],
@@ -383,7 +384,7 @@ describe('a crash between two messages to different nodes', () => {
 
   it('may reach either of two workers in different states, as without symmetry', () => {
     // On a set network the hub's responses stay visible forever, and after a crash it sends no more.
-    const teller = setup({
+    const senderMachine = setup({
       types: { events: {} as Received<Message> | { readonly type: 'BOTH' } },
     }).createMachine({
       id: 'teller',
@@ -399,39 +400,39 @@ describe('a crash between two messages to different nodes', () => {
       },
     });
     const choices = [{ event: { type: 'GREET' as const } }];
-    const telling = defineSystem({
+    const senderSystem = defineSystem({
       name: 'telling',
       nodes: () => ({
-        hub: defineProcess({ machine: teller, operations: [{ type: 'BOTH' }] }),
+        hub: defineProcess({ machine: senderMachine, operations: [{ type: 'BOTH' }] }),
         w1: defineProcess({ machine: worker, input: {}, choices }),
         w2: defineProcess({ machine: worker, input: {}, choices }),
       }),
       network: { order: 'set' },
       symmetry: () => [['w1', 'w2']],
     }) as AnySystem;
-    const naive = naiveCheck(telling, scope, 3000);
+    const naive = naiveCheck(senderSystem, scope, 3000);
     if (naive === undefined) throw new Error('there are too many states');
-    const counted = naiveOrbits(instantiate(telling), naive.states, ['w1', 'w2']);
+    const expectedOrbits = naiveOrbits(instantiate(senderSystem), naive.states, ['w1', 'w2']);
     // Not every permutation is reachable, since the hub starts with w1, but no orbit may be missing.
-    expect(counted.versions).toBeGreaterThan(naive.distinct);
-    expect(orbits(telling, scope)).toMatchObject({
-      distinct: counted.orbits,
-      depth: counted.depth,
+    expect(expectedOrbits.versions).toBeGreaterThan(naive.distinct);
+    expect(orbits(senderSystem, scope)).toMatchObject({
+      distinct: expectedOrbits.orbits,
+      depth: expectedOrbits.depth,
     });
   });
 
   it('does not count as a path to an always-possible goal, unless the verdict is unaffected', () => {
-    const noCrash = ({ type }: Decision) => type === 'crash';
-    expect(orbits(broadcast(noCrash), scope).verdict).toBe('holds');
+    const isCrash = ({ type }: Decision) => type === 'crash';
+    expect(orbits(broadcast(isCrash), scope).verdict).toBe('holds');
     // Every decision is forbidden except a crash within the step.
     const onlyWithin = (decision: Decision) =>
-      noCrash(decision) || (decision.type === 'invoke' && decision.crashAfter === undefined);
+      isCrash(decision) || (decision.type === 'invoke' && decision.crashAfter === undefined);
     expect(check(broadcast(onlyWithin), { scope, reduce: false }).verdict).toBe('holds');
     expect(() => orbits(broadcast(onlyWithin), scope)).toThrow(
       'whether property "told, or one is down" holds depends on a crash between two messages to different nodes',
     );
-    const nothing = () => true;
-    expect(orbits(broadcast(nothing), scope).verdict).toBe('violated');
+    const alwaysTrue = () => true;
+    expect(orbits(broadcast(alwaysTrue), scope).verdict).toBe('violated');
   });
 });
 
@@ -500,14 +501,18 @@ describe('abstract systems', () => {
     const first = function* (state: readonly string[]) {
       if (state[0] === 'idle') yield { label: 'go', state: state.with(0, 'gone') };
     };
-    const ask = (changes: object) => () => check(race(changes), { symmetry: true });
-    expect(ask({ next: first })).toThrow('"race" is not symmetric in 0, 1: the steps from');
-    expect(ask({ initial: () => [['idle', 'gone']] })).toThrow('is an initial state but');
+    const checkRace = (changes: object) => () => check(race(changes), { symmetry: true });
+    expect(checkRace({ next: first })).toThrow('"race" is not symmetric in 0, 1: the steps from');
+    expect(checkRace({ initial: () => [['idle', 'gone']] })).toThrow('is an initial state but');
     const properties = [invariant<readonly string[]>('p', (state) => state[0] === 'idle')];
-    expect(ask({ properties })).toThrow('property "p" gives different results for');
+    expect(checkRace({ properties })).toThrow('property "p" gives different results for');
     const permute = (state: readonly string[]) => state.map(() => 'gone');
-    expect(ask({ symmetry: { sets: () => [['0', '1']], permute } })).toThrow('`permute` twice');
-    expect(ask({ symmetry: undefined })).toThrow('it declares none');
-    expect(ask({ properties: [eventually('p', () => true)] })).toThrow('is a liveness property');
+    expect(checkRace({ symmetry: { sets: () => [['0', '1']], permute } })).toThrow(
+      '`permute` twice',
+    );
+    expect(checkRace({ symmetry: undefined })).toThrow('it declares none');
+    expect(checkRace({ properties: [eventually('p', () => true)] })).toThrow(
+      'is a liveness property',
+    );
   });
 });

@@ -32,14 +32,14 @@ const runs = sized(300, 90);
 
 const delayRange: fc.Arbitrary<Distribution> = fc.oneof(
   fc.nat(2).map((ticks) => constant(10 * ticks)),
-  fc.tuple(fc.nat(2), fc.nat(2)).map(([min, more]) => uniform(10 * min, 10 * (min + more))),
+  fc.tuple(fc.nat(2), fc.nat(2)).map(([min, extra]) => uniform(10 * min, 10 * (min + extra))),
   fc.nat(2).map((min) => exponential(30, 10 * min)),
 );
 
 /** A range of ticks in the scope's notation. */
 const range = fc
   .tuple(fc.nat(2), fc.option(fc.nat(2), { freq: 6 }))
-  .map(([min, more]) => `${min}..${more === null ? '' : min + more}`);
+  .map(([min, extra]) => `${min}..${extra === null ? '' : min + extra}`);
 
 interface TimedCase {
   readonly recipe: SystemRecipe;
@@ -80,7 +80,10 @@ function scopeOf({ recipe, laws, latency, forceLatency, ticks }: TimedCase) {
 function decided(result: CheckResult, kind: (kind: string) => boolean): readonly string[] {
   return result.properties
     .filter((property) => kind(property.kind))
-    .filter(({ kind: own, verdict }) => verdict === (own === 'reachable' ? 'holds' : 'violated'))
+    .filter(
+      ({ kind: propertyKind, verdict }) =>
+        verdict === (propertyKind === 'reachable' ? 'holds' : 'violated'),
+    )
     .map(({ name }) => name)
     .sort();
 }
@@ -102,20 +105,20 @@ describe('under timed timing the fast search and the naive one agree', () => {
         const scope = scopeOf(requested);
         const naive = naiveTimed(system, scope, laws, limit);
         if (naive === undefined) return;
-        const fast = check(system, { scope, stopAtViolation: false, maxStates: 2 * limit });
-        expect(fast.timing).toBe('timed');
-        expect([fast.distinct, fast.generated, fast.depth, fast.outside]).toEqual([
+        const actual = check(system, { scope, stopAtViolation: false, maxStates: 2 * limit });
+        expect(actual.timing).toBe('timed');
+        expect([actual.distinct, actual.generated, actual.depth, actual.outside]).toEqual([
           naive.distinct,
           naive.generated,
           naive.depth,
           naive.outside,
         ]);
-        expect(decided(fast, (kind) => kind === 'invariant' || kind === 'reachable')).toEqual(
+        expect(decided(actual, (kind) => kind === 'invariant' || kind === 'reachable')).toEqual(
           Object.keys(naive.found).sort(),
         );
-        const free = fast.properties.find(({ name }) => name === 'n1 in a');
-        expect(free?.verdict === 'violated').toBe(naive.impossible.includes('n1 in a'));
-        for (const { name, kind, counterexample } of fast.properties) {
+        const alwaysPossible = actual.properties.find(({ name }) => name === 'n1 in a');
+        expect(alwaysPossible?.verdict === 'violated').toBe(naive.impossible.includes('n1 in a'));
+        for (const { name, kind, counterexample } of actual.properties) {
           if (counterexample === undefined) continue;
           const file = counterexample as RunFile;
           expect(replay(system, file).same).toBe(true);
@@ -168,13 +171,13 @@ describe('on random systems', () => {
   });
 
   it('wider time bounds only add behaviours', () => {
-    let more = 0;
+    let extra = 0;
     fc.assert(
       fc.property(timedRecipes, (requested) => {
         const distributions = { ...requested.laws, delay: constant(10), clock: false };
         // Without faults more of the systems are small, and the network matters in more of them.
-        const nothingFails = { ...noFaults, copies: 2 };
-        const recipe: SystemRecipe = { ...requested.recipe, scope: nothingFails };
+        const faultFree = { ...noFaults, copies: 2 };
+        const recipe: SystemRecipe = { ...requested.recipe, scope: faultFree };
         const system = systemOf(recipe, distributions);
         const narrow = {
           ...requested,
@@ -185,16 +188,16 @@ describe('on random systems', () => {
           ticks: null,
         };
         const wide = { ...narrow, latency: '0..2', forceLatency: '0..2' };
-        const [less, all] = [narrow, wide].map((item) =>
+        const [subset, all] = [narrow, wide].map((item) =>
           naiveTimed(system, scopeOf(item), distributions, limit),
         );
-        if (less === undefined || all === undefined) return;
-        for (const state of less.projections) expect(all.projections.has(state)).toBe(true);
-        if (all.projections.size > less.projections.size) more++;
+        if (subset === undefined || all === undefined) return;
+        for (const state of subset.projections) expect(all.projections.has(state)).toBe(true);
+        if (all.projections.size > subset.projections.size) extra++;
       }),
       { seed: 3, numRuns: runs },
     );
-    expect(more).toBeGreaterThan(runs / 100);
+    expect(extra).toBeGreaterThan(runs / 100);
   });
 
   it('every state of a simulated run is reachable under timed timing', () => {
@@ -241,11 +244,11 @@ function naiveProjections(
   const scope = fullScope({ ...input }, {}, instance.network);
   const { copies } = scope;
   const found = new Map<string, State>();
-  const reach = (state: State): void => {
+  const visit = (state: State): void => {
     found.set(stateKey(instance, state), state);
   };
   for (const start of instance.starts.keys())
-    reach(initialState(instance, { copies, restarts: scope.restarts, start }).state);
+    visit(initialState(instance, { copies, restarts: scope.restarts, start }).state);
   for (const state of found.values()) {
     if (found.size > max) return undefined;
     for (const decision of enabledDecisions(instance, state, {
@@ -253,10 +256,10 @@ function naiveProjections(
       timing: 'asynchronous',
     })) {
       const { points, state: next } = apply(instance, state, decision, { copies });
-      reach(next);
+      visit(next);
       if (state.faults.crashes >= scope.crashes) continue;
       for (let crashAfter = 0; crashAfter < points; crashAfter++)
-        reach(apply(instance, state, { ...decision, crashAfter } as Decision, { copies }).state);
+        visit(apply(instance, state, { ...decision, crashAfter } as Decision, { copies }).state);
     }
   }
   return new Set(found.keys());

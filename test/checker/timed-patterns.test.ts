@@ -20,7 +20,7 @@ import {
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
 type Message = { readonly type: 'CALL' | 'FAILED' | 'DONE' };
-type Timed = Received<Message> & { readonly now: number };
+type TimedMessage = Received<Message> & { readonly now: number };
 
 /** A service that fails nondeterministically. */
 const service = setup({
@@ -64,16 +64,16 @@ describe('a circuit breaker', () => {
     readonly trialAt: number;
   }
   /** Opens after two failures, and admits a probe once its clock shows that it has been open for 30 ms. */
-  const breaker = (since: 'openedAt' | 'firstFailureAt') =>
+  const breaker = (sinceField: 'openedAt' | 'firstFailureAt') =>
     setup({
       types: {
         context: {} as Context,
-        events: {} as Timed | { readonly type: 'ASK'; readonly now: number },
+        events: {} as TimedMessage | { readonly type: 'ASK'; readonly now: number },
         emitted: {} as Effect<Message>,
       },
       guards: {
         isSecond: ({ context }) => context.failures === 1,
-        isOver: ({ context, event }) => event.now - context[since] >= 30,
+        isOver: ({ context, event }) => event.now - context[sinceField] >= 30,
       },
       actions: {
         call: emit(send('service', { type: 'CALL' })),
@@ -116,12 +116,12 @@ describe('a circuit breaker', () => {
         halfOpen: {},
       },
     });
-  const system = (since: 'openedAt' | 'firstFailureAt') =>
+  const system = (sinceField: 'openedAt' | 'firstFailureAt') =>
     defineSystem({
       name: 'breaker',
       nodes: () => ({
         breaker: defineProcess({
-          machine: breaker(since),
+          machine: breaker(sinceField),
           clock: true,
           choices: [{ event: { type: 'ASK' } as never, after: exponential(10, 10) }],
         }),
@@ -130,9 +130,9 @@ describe('a circuit breaker', () => {
       timing: 'timed',
       scope: { tickMs: 10, ticks: 9 },
       properties: () => [
-        invariant('no trial before the open time', ({ processes: { breaker: it } }) => {
-          if (!it?.up || !it.in('halfOpen')) return true;
-          const { openedAt, trialAt } = it.context as Context;
+        invariant('no trial before the open time', ({ processes: { breaker: breakerView } }) => {
+          if (!breakerView?.up || !breakerView.in('halfOpen')) return true;
+          const { openedAt, trialAt } = breakerView.context as Context;
           return trialAt - openedAt >= 30;
         }),
         reachable('a trial', ({ processes }) => processes.breaker?.in('halfOpen') === true),
@@ -171,7 +171,7 @@ describe('a circuit breaker', () => {
         closed: { on: { FAILED: 'open' } },
       },
     });
-    const always = defineSystem({
+    const timerSystem = defineSystem({
       name: 'breaker-on-a-timer',
       nodes: () => ({ breaker: defineProcess({ machine: timer }), service: unreliable }),
       timing: 'timed',
@@ -179,7 +179,7 @@ describe('a circuit breaker', () => {
         alwaysPossible('closed', ({ processes }) => processes.breaker?.in('closed') === true),
       ],
     });
-    expect(check(always).verdict).toBe('holds');
+    expect(check(timerSystem).verdict).toBe('holds');
   });
 });
 
@@ -191,11 +191,11 @@ describe('a retry with a deadline', () => {
   /**
    * At most three attempts, none later than 40 ms after the first. The deadline is tested before or after the backoff.
    */
-  const retry = (asks: 'before' | 'after') =>
+  const retry = (checksDeadline: 'before' | 'after') =>
     setup({
       types: {
         context: {} as Context,
-        events: {} as Timed | { readonly type: 'BEGIN'; readonly now: number },
+        events: {} as TimedMessage | { readonly type: 'BEGIN'; readonly now: number },
         emitted: {} as Effect<Message>,
       },
       guards: {
@@ -221,7 +221,7 @@ describe('a retry with a deadline', () => {
             DONE: 'succeeded',
             FAILED: [
               { guard: 'isSpent', target: 'failed' },
-              ...(asks === 'before'
+              ...(checksDeadline === 'before'
                 ? [{ guard: 'isLate' as const, target: 'failed' as const }]
                 : []),
               { target: 'waiting' },
@@ -231,7 +231,7 @@ describe('a retry with a deadline', () => {
         waiting: {
           after: {
             backoff: [
-              ...(asks === 'after'
+              ...(checksDeadline === 'after'
                 ? [{ guard: 'isLate' as const, target: 'failed' as const }]
                 : []),
               { target: 'calling', actions: ['count', 'attempt'] },
@@ -242,12 +242,12 @@ describe('a retry with a deadline', () => {
         failed: {},
       },
     });
-  const system = (asks: 'before' | 'after') =>
+  const system = (checksDeadline: 'before' | 'after') =>
     defineSystem({
       name: 'retry',
       nodes: () => ({
         caller: defineProcess({
-          machine: retry(asks),
+          machine: retry(checksDeadline),
           clock: true,
           delays: { backoff: uniform(10, 30) },
           choices: [{ event: { type: 'BEGIN' } as never }],
@@ -297,8 +297,8 @@ describe('two-phase commit without faults, everybody voting yes', () => {
       stopAtViolation: false,
     });
     expect(complete).toBe(true);
-    const [falsely, commits] = properties.map(({ verdict }) => verdict === 'holds');
-    return { falsely, commits };
+    const [timesOutFalsely, commits] = properties.map(({ verdict }) => verdict === 'holds');
+    return { falsely: timesOutFalsely, commits };
   };
 
   test('times out falsely exactly when a round trip can take as long as the vote timeout', () => {

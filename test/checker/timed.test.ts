@@ -24,7 +24,7 @@ import {
 type Message = { readonly type: 'PING' };
 
 /** Sends a request and gives up after a timeout. The time bounds determine whether the response arrives in time. */
-function race(patience: Distribution, reads = false): AnySystem {
+function race(timeoutDelay: Distribution, reads = false): AnySystem {
   const requester = setup({
     types: { events: {} as Received<Message>, emitted: {} as Effect<Message> },
     delays: { patience: 100 },
@@ -41,7 +41,7 @@ function race(patience: Distribution, reads = false): AnySystem {
       gaveUp: {},
     },
   });
-  const answerer = setup({
+  const responder = setup({
     types: { events: {} as Received<Message>, emitted: {} as Effect<Message> },
   }).createMachine({
     id: 'answerer',
@@ -50,8 +50,12 @@ function race(patience: Distribution, reads = false): AnySystem {
   return defineSystem({
     name: 'race',
     nodes: () => ({
-      asker: defineProcess({ machine: requester, delays: { patience }, clock: reads }),
-      answerer: defineProcess({ machine: answerer }),
+      asker: defineProcess({
+        machine: requester,
+        delays: { patience: timeoutDelay },
+        clock: reads,
+      }),
+      answerer: defineProcess({ machine: responder }),
     }),
     timing: 'timed',
     properties: ({ invariant, reachable, eventually }) => [
@@ -63,39 +67,44 @@ function race(patience: Distribution, reads = false): AnySystem {
   });
 }
 
-function ask(system: AnySystem, scope: Readonly<Record<string, unknown>>): Record<string, string> {
+function verdictsOf(
+  system: AnySystem,
+  scope: Readonly<Record<string, unknown>>,
+): Record<string, string> {
   const { properties } = check(system, { scope, stopAtViolation: false });
   return Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict]));
 }
 
 describe('time bounds', () => {
   test('a timeout longer than the round trip never fires, and an equal one may', () => {
-    const longest = (latency: string) => ask(race(constant(50)), { tickMs: 10, latency });
+    const longest = (latency: string) => verdictsOf(race(constant(50)), { tickMs: 10, latency });
     expect(longest('0..2')['gives up']).toBe('violated');
     // The response and the timeout are due at the same tick, so either may come first.
     expect(longest('1..3')['gives up']).toBe('holds');
-    expect(ask(race(constant(40)), { tickMs: 10, latency: '2' })).toMatchObject({
+    expect(verdictsOf(race(constant(40)), { tickMs: 10, latency: '2' })).toMatchObject({
       'gives up': 'holds',
       'is answered': 'holds',
     });
   });
 
   test('a message that must arrive too late is not waited for', () => {
-    expect(ask(race(constant(50)), { tickMs: 10, latency: '3..4' })['is answered']).toBe(
+    expect(verdictsOf(race(constant(50)), { tickMs: 10, latency: '3..4' })['is answered']).toBe(
       'violated',
     );
   });
 
   test('an unbounded distribution can complete at any time from its minimum on', () => {
-    const verdicts = ask(race(exponential(100, 50)), { tickMs: 10, latency: '2' });
+    const verdicts = verdictsOf(race(exponential(100, 50)), { tickMs: 10, latency: '2' });
     expect(verdicts['gives up']).toBe('violated');
-    expect(ask(race(exponential(100, 40)), { tickMs: 10, latency: '2' })['gives up']).toBe('holds');
+    expect(verdictsOf(race(exponential(100, 40)), { tickMs: 10, latency: '2' })['gives up']).toBe(
+      'holds',
+    );
   });
 
   test('time advances, so a bounded delay eventually ends', () => {
-    expect(ask(race(uniform(10, 50)), { tickMs: 10, latency: '1..' }).ends).toBe('holds');
+    expect(verdictsOf(race(uniform(10, 50)), { tickMs: 10, latency: '1..' }).ends).toBe('holds');
     // By fairness, a timer that stays due fires, and so does one without an upper bound.
-    expect(ask(race(exponential(100)), { tickMs: 10, latency: '1..' }).ends).toBe('holds');
+    expect(verdictsOf(race(exponential(100)), { tickMs: 10, latency: '1..' }).ends).toBe('holds');
   });
 
   test('a time limit leaves later behaviour unknown', () => {
@@ -106,11 +115,13 @@ describe('time bounds', () => {
   });
 
   test('a fast clock times out early, and a slow one gets its response late', () => {
-    const drifting = (ms: number) =>
-      ask(race(constant(ms)), { tickMs: 10, latency: '5', drift: '1/10' })['gives up'];
+    const verdictsWithDrift = (ms: number) =>
+      verdictsOf(race(constant(ms)), { tickMs: 10, latency: '5', drift: '1/10' })['gives up'];
     // The round trip takes ten ticks of real time, in which a clock can gain one tick.
-    expect([120, 110].map(drifting)).toEqual(['violated', 'holds']);
-    expect(ask(race(constant(110)), { tickMs: 10, latency: '5' })['gives up']).toBe('violated');
+    expect([120, 110].map(verdictsWithDrift)).toEqual(['violated', 'holds']);
+    expect(verdictsOf(race(constant(110)), { tickMs: 10, latency: '5' })['gives up']).toBe(
+      'violated',
+    );
   });
 });
 
@@ -178,14 +189,16 @@ describe('a clock that drifts', () => {
           [0, 1, 2].map((item) => [...advances, item]).filter((all) => allowed(all, k, n)),
         );
         paths = paths.flatMap(({ advances, clock }) =>
-          clocksAfterTick(clock, drift, use).map(({ advance, clock: later }) => ({
+          clocksAfterTick(clock, drift, use).map(({ advance, clock: nextClock }) => ({
             advances: [...advances, advance],
-            clock: later,
+            clock: nextClock,
           })),
         );
-        const texts = (all: readonly (readonly number[])[]) =>
+        const sortedStrings = (all: readonly (readonly number[])[]) =>
           all.map((item) => item.join('')).sort();
-        expect(texts(paths.map(({ advances }) => advances))).toEqual(texts(byDefinition));
+        expect(sortedStrings(paths.map(({ advances }) => advances))).toEqual(
+          sortedStrings(byDefinition),
+        );
         for (const { advances, clock } of paths)
           expect(clock.reading).toBe(advances.reduce((sum, item) => sum + item, 0));
       }
@@ -213,11 +226,11 @@ describe('a clock that drifts', () => {
         const next: typeof paths = new Map();
         const isUsed = isUsedIn(tick);
         for (const { seen: before, clock } of paths.values())
-          for (const { advance, clock: later } of clocksAfterTick(clock, drift, {
+          for (const { advance, clock: nextClock } of clocksAfterTick(clock, drift, {
             isRead: false,
             isUsed,
           })) {
-            const one = { seen: isUsed ? `${before}${advance}` : before, clock: later };
+            const one = { seen: isUsed ? `${before}${advance}` : before, clock: nextClock };
             next.set(JSON.stringify(one), one);
           }
         paths = next;
@@ -251,10 +264,10 @@ describe('a clock that drifts', () => {
         reachable('done', ({ processes }) => processes.one.in('done')),
       ],
     });
-    const within = (ticks: number, drift: string) =>
+    const checkWithin = (ticks: number, drift: string) =>
       check(system, { scope: { tickMs: 10, ticks, drift } }).verdict;
-    expect([within(2, '1/10'), within(3, '1/10')]).toEqual(['unknown', 'holds']);
-    expect([within(4, '0'), within(5, '0')]).toEqual(['unknown', 'holds']);
+    expect([checkWithin(2, '1/10'), checkWithin(3, '1/10')]).toEqual(['unknown', 'holds']);
+    expect([checkWithin(4, '0'), checkWithin(5, '0')]).toEqual(['unknown', 'holds']);
   });
 });
 
@@ -294,7 +307,7 @@ describe('timed choices', () => {
         ),
     });
   const reached = (...distributions: readonly Distribution[]) =>
-    Object.entries(ask(chooser(distributions), { tickMs: 10 })).flatMap(([name, verdict]) =>
+    Object.entries(verdictsOf(chooser(distributions), { tickMs: 10 })).flatMap(([name, verdict]) =>
       verdict === 'holds' ? [name] : [],
     );
 
@@ -313,8 +326,8 @@ describe('timed choices', () => {
 });
 
 describe('a choice whose upper bound has passed', () => {
-  /** FAST happens after 10 ms or never. After 30 ms the machine takes the transition `then`. */
-  const passing = (slow: Distribution, then: object): AnySystem =>
+  /** FAST happens after 10 ms or never. After 30 ms the machine takes the transition `laterState`. */
+  const expiringSystem = (slow: Distribution, laterState: object): AnySystem =>
     defineSystem({
       name: 'passing',
       nodes: () => ({
@@ -325,7 +338,7 @@ describe('a choice whose upper bound has passed', () => {
               fast: {
                 initial: 'open',
                 states: {
-                  open: { on: { FAST: 'done' }, after: { 30: then } },
+                  open: { on: { FAST: 'done' }, after: { 30: laterState } },
                   closed: {},
                   done: {},
                 },
@@ -356,7 +369,7 @@ describe('a choice whose upper bound has passed', () => {
 
   test('was not the selected one: if it is disabled, the other still happens within its bounds', () => {
     const first = (slow: Distribution) =>
-      ask(passing(slow, { target: 'closed' }), { tickMs: 10 })['slow begins anew'];
+      verdictsOf(expiringSystem(slow, { target: 'closed' }), { tickMs: 10 })['slow begins anew'];
     expect([first(constant(50)), first(constant(80))]).toEqual(['violated', 'holds']);
   });
 
@@ -382,7 +395,7 @@ describe('a choice whose upper bound has passed', () => {
       { event: { type: 'FAST' }, after: constant(20) },
       { event: { type: 'SLOW' }, after: constant(80) },
     ];
-    const held = defineSystem({
+    const blockedSystem = defineSystem({
       name: 'held',
       nodes: () => ({ n: defineProcess({ machine: createMachine(config as never), choices }) }),
       timing: 'timed',
@@ -391,19 +404,24 @@ describe('a choice whose upper bound has passed', () => {
         reachable('late', ({ processes: { n } }) => n.in('fast.late') && n.in('slow.open')),
       ],
     });
-    expect(ask(held, { tickMs: 10, forceLatency: 2 })).toEqual({ soon: 'holds', late: 'violated' });
+    expect(verdictsOf(blockedSystem, { tickMs: 10, forceLatency: 2 })).toEqual({
+      soon: 'holds',
+      late: 'violated',
+    });
   });
 
   test('does not happen after a forced write that began later', () => {
-    const forces = { actions: emit(write('x', 'forced')) };
+    const forcedWrite = { actions: emit(write('x', 'forced')) };
     const scope = { tickMs: 10, forceLatency: 2 };
-    expect(ask(passing(constant(60), forces), scope)['fast comes after a write']).toBe('violated');
+    expect(
+      verdictsOf(expiringSystem(constant(60), forcedWrite), scope)['fast comes after a write'],
+    ).toBe('violated');
   });
 });
 
 describe('choices that became enabled at different times', () => {
   /** Enables FAST immediately, and SLOW on request in the same tick. */
-  const later = (fast: Distribution, slow: Distribution): AnySystem =>
+  const staggeredSystem = (fast: Distribution, slow: Distribution): AnySystem =>
     defineSystem({
       name: 'two draws',
       nodes: () => ({
@@ -444,9 +462,9 @@ describe('choices that became enabled at different times', () => {
     });
 
   test('are not alternatives: each happens within its own bounds', () => {
-    const verdicts = ask(later(constant(20), constant(20)), { tickMs: 10 });
+    const verdicts = verdictsOf(staggeredSystem(constant(20), constant(20)), { tickMs: 10 });
     expect(verdicts).toEqual({ 'both early': 'holds', 'fast is early': 'holds' });
-    expect(ask(later(constant(10), constant(50)), { tickMs: 10 })).toMatchObject({
+    expect(verdictsOf(staggeredSystem(constant(10), constant(50)), { tickMs: 10 })).toMatchObject({
       'fast is early': 'holds',
     });
   });
@@ -454,7 +472,7 @@ describe('choices that became enabled at different times', () => {
 
 describe('invalid input under timed timing gives a one-line error', () => {
   test('bounds', () => {
-    const wrong: readonly (readonly [object, RegExp])[] = [
+    const invalidScopes: readonly (readonly [object, RegExp])[] = [
       [{ latency: '3..1' }, /latency is "3\.\.1"; it must be whole ticks/],
       [{ forceLatency: -1 }, /forceLatency is -1; it must be whole ticks/],
       [{ tickMs: 0 }, /tickMs is 0; it must be a number of milliseconds above zero/],
@@ -464,7 +482,7 @@ describe('invalid input under timed timing gives a one-line error', () => {
       [{ skew: 'some' }, /skew is "some"/],
       [{ latncy: 1 }, /no bound "latncy"; did you mean "latency"\?/],
     ];
-    for (const [scope, sentence] of wrong)
+    for (const [scope, sentence] of invalidScopes)
       expect(() => check(race(constant(50)), { scope: { ...scope } })).toThrow(sentence);
   });
 

@@ -5,10 +5,10 @@ import { type AnySystem, type CheckOptions, type CheckResult, check } from '../.
 
 /** The result, which must be identical in both searches; undefined if both reject the input with the same message. */
 export function resultOfBoth(system: AnySystem, options: CheckOptions): CheckResult | undefined {
-  const plain = withoutWebAssembly(() => resultOf(system, options));
-  const core = resultOf(system, options);
-  expect(core.text).toBe(plain.text);
-  return core.result;
+  const jsResult = withoutWebAssembly(() => resultOf(system, options));
+  const wasmResult = resultOf(system, options);
+  expect(wasmResult.text).toBe(jsResult.text);
+  return wasmResult.result;
 }
 
 function resultOf(system: AnySystem, options: CheckOptions) {
@@ -21,18 +21,18 @@ function resultOf(system: AnySystem, options: CheckOptions) {
 }
 
 /** Simulates a page whose content security policy forbids WebAssembly. */
-export function withoutWebAssembly<T>(work: () => T): T {
+export function withoutWebAssembly<T>(callback: () => T): T {
   const { WebAssembly: before } = globalThis;
   Object.assign(globalThis, { WebAssembly: undefined });
   try {
-    return work();
+    return callback();
   } finally {
     Object.assign(globalThis, { WebAssembly: before });
   }
 }
 
 /** A host that the core never calls. */
-export const silentHost: Host = {
+export const unusedHost: Host = {
   compute: () => 0,
   columnOf: () => 0,
   timeouts: () => 0,
@@ -51,18 +51,18 @@ export const silentHost: Host = {
 type Size = { readonly initial: number; readonly maximum?: number };
 
 /** Runs the callback with a different memory size for new cores. */
-export function withMemory(sizeOf: (requested: Size) => Size, work: () => void): void {
+export function withMemory(sizeOf: (requested: Size) => Size, callback: () => void): void {
   // Use up the memory of a released core, which would otherwise be reused.
-  startCore(silentHost);
+  startCore(unusedHost);
   const { Memory: before } = WebAssembly;
-  const Smaller = class extends before {
+  const SmallerMemory = class extends before {
     constructor(requested: Size) {
       super(sizeOf(requested));
     }
   };
-  Object.assign(WebAssembly, { Memory: Smaller });
+  Object.assign(WebAssembly, { Memory: SmallerMemory });
   try {
-    work();
+    callback();
   } finally {
     Object.assign(WebAssembly, { Memory: before });
   }

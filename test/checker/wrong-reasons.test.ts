@@ -50,16 +50,16 @@ const bank = createMachine({
   },
 });
 
-type Kinds = PropertyKinds<View>;
+type PropertyBuilders = PropertyKinds<View>;
 
-const payment = (rest: object = {}, ofBank: object = {}) =>
+const payment = (rest: object = {}, bankOverrides: object = {}) =>
   defineSystem({
     name: 'payment',
     nodes: () => ({
       shop: defineProcess({ machine: shop }),
-      bank: defineProcess({ machine: bank, input: { n: 0 }, ...ofBank } as never),
+      bank: defineProcess({ machine: bank, input: { n: 0 }, ...bankOverrides } as never),
     }),
-    properties: ({ invariant }: Kinds) => [invariant('fine', () => true)],
+    properties: ({ invariant }: PropertyBuilders) => [invariant('fine', () => true)],
     ...rest,
   } as never);
 
@@ -70,9 +70,9 @@ const chargedBank = (view: View): { n: number; list?: number[] } => {
   return context ?? { n: 0 };
 };
 
-function sentenceOf(ask: () => unknown): string {
+function errorMessageOf(action: () => unknown): string {
   try {
-    ask();
+    action();
   } catch (error) {
     if (isUserError(error)) return error.message;
     throw error;
@@ -81,16 +81,16 @@ function sentenceOf(ask: () => unknown): string {
 }
 
 test('the system itself is checked, and its second charge is found', () => {
-  const once = {
+  const chargedOnce = {
     observe: {
       initial: { charges: 0 },
       on: (observed: { charges: number }) => ({ charges: observed.charges + 1 }),
     },
-    properties: ({ invariant }: Kinds) => [
+    properties: ({ invariant }: PropertyBuilders) => [
       invariant('once', ({ observed }) => (observed as { charges: number }).charges <= 1),
     ],
   };
-  expect(check(payment(once)).verdict).toBe('violated');
+  expect(check(payment(chargedOnce)).verdict).toBe('violated');
 });
 
 test('a guard that mutates external state', () => {
@@ -112,15 +112,15 @@ test('a guard that mutates external state', () => {
       ),
     ],
   });
-  expect(sentenceOf(() => check(system))).toMatch(/a guard returns true, then false.*outside/);
+  expect(errorMessageOf(() => check(system))).toMatch(/a guard returns true, then false.*outside/);
 });
 
 describe('a misspelt name that would make the check vacuous', () => {
-  const never = [{ event: { type: 'CHARG' } }];
+  const misspeltChoices = [{ event: { type: 'CHARG' } }];
   test.each<[string, () => unknown, RegExp]>([
     [
       'a choice',
-      () => check(payment({}, { choices: never })),
+      () => check(payment({}, { choices: misspeltChoices })),
       /CHARG is not an event that machine "bank" handles; did you mean "CHARGE"/,
     ],
     [
@@ -132,7 +132,7 @@ describe('a misspelt name that would make the check vacuous', () => {
       'a timing',
       () =>
         payment({
-          properties: ({ invariant }: Kinds) => [
+          properties: ({ invariant }: PropertyBuilders) => [
             invariant('no', () => false, { claimedUnder: { timing: 'synchronus' as never } }),
           ],
         }),
@@ -142,7 +142,7 @@ describe('a misspelt name that would make the check vacuous', () => {
       'faults of a claim',
       () =>
         payment({
-          properties: ({ invariant }: Kinds) => [
+          properties: ({ invariant }: PropertyBuilders) => [
             invariant('no', () => false, { claimedUnder: { faults: 'non' as never } }),
           ],
         }),
@@ -183,8 +183,8 @@ describe('a misspelt name that would make the check vacuous', () => {
       () => check(payment({ boundary: () => false })),
       /no initial state is within/,
     ],
-  ])('%s', (_, ask, sentence) => {
-    expect(sentenceOf(ask)).toMatch(sentence);
+  ])('%s', (_, action, sentence) => {
+    expect(errorMessageOf(action)).toMatch(sentence);
   });
 
   test('choices may be shared between machines, each of which handles its own', () => {
@@ -197,15 +197,15 @@ describe('a user-supplied function', () => {
   let total = 0;
   let highest = 0;
   const observed = new Set<number>();
-  const asking = (holds: (view: View) => boolean) =>
-    payment({ properties: ({ invariant }: Kinds) => [invariant('asked', holds)] });
-  const observing = (initial: unknown, on: (seen: never) => unknown) =>
+  const withInvariant = (holds: (view: View) => boolean) =>
+    payment({ properties: ({ invariant }: PropertyBuilders) => [invariant('asked', holds)] });
+  const withObserver = (initial: unknown, on: (seen: never) => unknown) =>
     payment({ observe: { initial, on } });
-  const recovering = (recover: (records: never) => unknown) => payment({}, { recover });
-  const inACrash = { scope: { crashes: 1 } };
-  let [requested, counted, stepped] = [0, 0, 0];
-  const bounded = { constraint: 0, boundary: 0 };
-  const laddered = { constraint: 0, boundary: 0 };
+  const withRecovery = (recover: (records: never) => unknown) => payment({}, { recover });
+  const oneCrash = { scope: { crashes: 1 } };
+  let [requested, predicateCalls, stepCalls] = [0, 0, 0];
+  const boundCalls = { constraint: 0, boundary: 0 };
+  const ladderCalls = { constraint: 0, boundary: 0 };
   const ladder = (rest: object) =>
     defineTransitionSystem({
       name: 'ladder',
@@ -222,7 +222,7 @@ describe('a user-supplied function', () => {
       'an observer that counts in place',
       () =>
         check(
-          observing({ n: 0 }, (one: { n: number }) => {
+          withObserver({ n: 0 }, (one: { n: number }) => {
             one.n++;
             return one;
           }),
@@ -233,7 +233,7 @@ describe('a user-supplied function', () => {
       'an observer that adds to its list',
       () =>
         check(
-          observing([], (one: number[]) => {
+          withObserver([], (one: number[]) => {
             one.push(1);
             return one;
           }),
@@ -242,15 +242,15 @@ describe('a user-supplied function', () => {
     ],
     [
       'an observer that counts outside',
-      () => check(observing(0, () => ++total)),
+      () => check(withObserver(0, () => ++total)),
       /observer .* different results for the same arguments \(observed is 1, then 2\)/,
     ],
     [
       'a recovery by chance',
       () =>
         check(
-          recovering(() => ({ n: Math.random() })),
-          inACrash,
+          withRecovery(() => ({ n: Math.random() })),
+          oneCrash,
         ),
       /Math\.random/,
     ],
@@ -258,8 +258,8 @@ describe('a user-supplied function', () => {
       'a recovery that counts outside',
       () =>
         check(
-          recovering(() => ({ n: ++total })),
-          inACrash,
+          withRecovery(() => ({ n: ++total })),
+          oneCrash,
         ),
       /recover of bank returns different results/,
     ],
@@ -267,8 +267,8 @@ describe('a user-supplied function', () => {
       'a recovery that takes from the records',
       () =>
         check(
-          recovering((records: string[]) => ({ n: records.push('x') })),
-          inACrash,
+          withRecovery((records: string[]) => ({ n: records.push('x') })),
+          oneCrash,
         ),
       /recover of bank mutates its arguments/,
     ],
@@ -276,7 +276,7 @@ describe('a user-supplied function', () => {
       'a predicate that keeps the highest value',
       () =>
         check(
-          asking((view) => {
+          withInvariant((view) => {
             const { n } = chargedBank(view);
             const grows = n >= highest;
             highest = Math.max(n, highest);
@@ -289,7 +289,7 @@ describe('a user-supplied function', () => {
       'a predicate that keeps a set',
       () =>
         check(
-          asking((view) => {
+          withInvariant((view) => {
             const { n } = chargedBank(view);
             if (n > 0 && observed.has(n)) return false;
             observed.add(n);
@@ -300,39 +300,40 @@ describe('a user-supplied function', () => {
     ],
     [
       'a predicate that reads nothing of the state',
-      () => check(asking(() => requested++ < 3)),
+      () => check(withInvariant(() => requested++ < 3)),
       /"asked" returns true and then false for the same state/,
     ],
     [
       'a predicate that reads one thing of the state, and counts',
-      () => check(asking(({ isUp }) => isUp('bank') && counted++ < 9)),
+      () => check(withInvariant(({ isUp }) => isUp('bank') && predicateCalls++ < 9)),
       /"asked" returns true and then false for the same state/,
     ],
-    ...(['constraint', 'boundary'] as const).flatMap((which): [string, () => unknown, RegExp][] => [
+    ...(['constraint', 'boundary'] as const).flatMap((bound): [string, () => unknown, RegExp][] => [
       [
-        `a ${which} that counts outside`,
-        () => check(payment({ [which]: () => ++bounded[which] < 4 })),
-        new RegExp(`the ${which} of "payment" returns true and then false for the same state`),
+        `a ${bound} that counts outside`,
+        () => check(payment({ [bound]: () => ++boundCalls[bound] < 4 })),
+        new RegExp(`the ${bound} of "payment" returns true and then false for the same state`),
       ],
       [
-        `a ${which} that reads a clock`,
-        () => check(payment({ [which]: () => Date.now() > 0 })),
+        `a ${bound} that reads a clock`,
+        () => check(payment({ [bound]: () => Date.now() > 0 })),
         /read the clock through Date/,
       ],
       [
-        `a ${which} that counts outside, of a transition system`,
-        () => check(ladder({ [which]: () => ++laddered[which] < 4 })),
-        new RegExp(`the ${which} of "ladder" returns true and then false for the same state`),
+        `a ${bound} that counts outside, of a transition system`,
+        () => check(ladder({ [bound]: () => ++ladderCalls[bound] < 4 })),
+        new RegExp(`the ${bound} of "ladder" returns true and then false for the same state`),
       ],
       [
-        `a ${which} that changes the state`,
-        () => check(ladder({ [which]: (state: { n: number }) => ++state.n < 4 })),
-        new RegExp(`the ${which} of "ladder" mutates the state that it reads`),
+        `a ${bound} that changes the state`,
+        () => check(ladder({ [bound]: (state: { n: number }) => ++state.n < 4 })),
+        new RegExp(`the ${bound} of "ladder" mutates the state that it reads`),
       ],
     ]),
     [
       'steps that count outside',
-      () => check(ladder({ next: () => [{ label: 'up', state: { n: Math.min(stepped++, 3) } }] })),
+      () =>
+        check(ladder({ next: () => [{ label: 'up', state: { n: Math.min(stepCalls++, 3) } }] })),
       /next of "ladder" returns different results/,
     ],
     [
@@ -352,7 +353,7 @@ describe('a user-supplied function', () => {
       'a predicate that changes the state',
       () =>
         check(
-          asking((view) => {
+          withInvariant((view) => {
             chargedBank(view).n = 0;
             return true;
           }),
@@ -363,7 +364,7 @@ describe('a user-supplied function', () => {
       'a predicate that changes the state of a run',
       () =>
         run(
-          asking((view) => {
+          withInvariant((view) => {
             chargedBank(view).n = 0;
             return true;
           }),
@@ -371,8 +372,8 @@ describe('a user-supplied function', () => {
         ),
       /"asked" mutates the state that it reads/,
     ],
-  ])('%s is rejected', (_, ask, sentence) => {
-    expect(sentenceOf(ask)).toMatch(sentence);
+  ])('%s is rejected', (_, action, sentence) => {
+    expect(errorMessageOf(action)).toMatch(sentence);
   });
 });
 
@@ -380,7 +381,9 @@ test('a property with a premise of its own is exercised only where it also begin
   const never = { from: () => false, premise: () => true };
   const { properties } = check(
     payment({
-      properties: ({ alwaysPossible }: Kinds) => [alwaysPossible('nothing', () => false, never)],
+      properties: ({ alwaysPossible }: PropertyBuilders) => [
+        alwaysPossible('nothing', () => false, never),
+      ],
     }),
   );
   expect(properties).toMatchObject([{ verdict: 'holds', exercised: false }]);

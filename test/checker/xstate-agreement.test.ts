@@ -76,24 +76,26 @@ it('random small systems have the same states and the same verdicts', {
   fc.assert(
     fc.property(
       recipes,
-      ({ rules, order, loss: requested, goal: [where, value], begin: [from, at] }) => {
+      ({ rules, order, loss: requested, goal: [goalNode, value], begin: [from, at] }) => {
         const loss = requested && order !== 'set';
         const machines = { n1: machineOf(rules[0], 'n2'), n2: machineOf(rules[1], 'n1') };
         const graph = naiveXState({ machines, order, loss }, 60);
         // Guessing which deliveries stop being possible doubles the work for each of them.
-        const owed = Object.values(graph?.fairness ?? {});
-        fc.pre(graph !== undefined && owed.filter((item) => item === 'strong').length <= 6);
+        const fairnessKinds = Object.values(graph?.fairness ?? {});
+        fc.pre(
+          graph !== undefined && fairnessKinds.filter((item) => item === 'strong').length <= 6,
+        );
         if (graph === undefined) return;
         const violated = naiveVerdicts(
           graph,
-          (now) => now[where] === value,
+          (now) => now[goalNode] === value,
           (now) => now[from] === at,
         );
         const isGoal = ({ processes }: View): boolean =>
           (processes as View['processes'] & Record<string, { in(path: string): boolean }>)[
-            where
+            goalNode
           ]?.in(value) === true;
-        const begins = ({ processes }: View): boolean =>
+        const isTrigger = ({ processes }: View): boolean =>
           (processes as View['processes'] & Record<string, { in(path: string): boolean }>)[
             from
           ]?.in(at) === true;
@@ -115,20 +117,20 @@ it('random small systems have the same states and the same verdicts', {
             kinds.eventually('eventually', (view) => isGoal(view as View)),
             kinds.leadsTo(
               'leadsTo',
-              (view) => begins(view as View),
+              (view) => isTrigger(view as View),
               (view) => isGoal(view as View),
             ),
             kinds.infinitelyOften('infinitelyOften', (view) => isGoal(view as View)),
           ],
         }) as AnySystem;
-        const fast = check(system, { stopAtViolation: false, scope: { crashes: 0, copies: 1 } });
-        expect([fast.distinct, fast.generated]).toEqual([
+        const actual = check(system, { stopAtViolation: false, scope: { crashes: 0, copies: 1 } });
+        expect([actual.distinct, actual.generated]).toEqual([
           graph.values.length,
           graph.edges.length + 1,
         ]);
         expect(
           Object.fromEntries(
-            fast.properties.map(({ name, verdict }) => [name, verdict === 'violated']),
+            actual.properties.map(({ name, verdict }) => [name, verdict === 'violated']),
           ),
         ).toEqual(violated);
         compared++;

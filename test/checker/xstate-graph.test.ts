@@ -15,7 +15,7 @@ import {
 } from '../../src/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 
-type Whole = Snapshot<undefined> & { readonly state: State };
+type SystemSnapshot = Snapshot<undefined> & { readonly state: State };
 
 interface Step extends EventObject {
   readonly type: 'step';
@@ -30,13 +30,13 @@ function statesByGraph(
   const instance = instantiate(system, parameters);
   const scope = fullScope(input, {}, instance.network);
   const { copies } = scope;
-  const snapshot = (state: State): Whole => ({
+  const snapshot = (state: State): SystemSnapshot => ({
     status: 'active',
     output: undefined,
     error: undefined,
     state,
   });
-  const logic: ActorLogic<Whole, Step> = {
+  const logic: ActorLogic<SystemSnapshot, Step> = {
     transition: ({ state }, { decision }) =>
       snapshot(apply(instance, state, decision, { copies }).state),
     getInitialSnapshot: () => snapshot(initialState(instance, { copies }).state),

@@ -27,12 +27,12 @@ const folder = folderWith({ 'rules.yml': rules, 'names.yml': names, 'quiet.yml':
 afterAll(() => folder.remove());
 
 // The short incident of the built-in shop: two replicas are down from 1.5 to 3 s.
-const short = '--incident incidents --scenario dependency-down --scrape 1s --runs 2';
+const shortRun = '--incident incidents --scenario dependency-down --scrape 1s --runs 2';
 const alerts = (line: string) =>
   counterpoint(['alerts', ...splitArguments(line)], { cwd: folder.path });
 
 test('reports when each alert fires, its delay, and its false alarms', async () => {
-  const { code, out } = await alerts(`rules.yml ${short}`);
+  const { code, out } = await alerts(`rules.yml ${shortRun}`);
   expect(code).toBe(0);
   expect(out).toContain('The incident begins after 1.5s and lasts 1.5s.');
   expect(out).toMatch(/Down +0s +2 of 2 +0.5s to 2s +0s to 1.\ds +none/);
@@ -42,15 +42,15 @@ test('reports when each alert fires, its delay, and its false alarms', async () 
 });
 
 test('text, JSON and page give the same reasons', async () => {
-  const silent = `groups:
+  const silentRules = `groups:
 - name: shop
   rules:
   - { alert: Never, expr: up > 5 }
   - { alert: Elsewhere, expr: 'up{job="<api>"} == 0' }
 `;
-  folder.write('silent.yml', silent);
-  const { out } = await alerts(`silent.yml ${short} --out silent.html`);
-  const json = JSON.parse((await alerts(`silent.yml ${short} --json`)).out);
+  folder.write('silent.yml', silentRules);
+  const { out } = await alerts(`silent.yml ${shortRun} --out silent.html`);
+  const json = JSON.parse((await alerts(`silent.yml ${shortRun} --json`)).out);
   const reasons = [
     'up peaked at 1, and the rule needs',
     'matches no series of up: job is one of shop, payments',
@@ -70,7 +70,7 @@ test('text, JSON and page give the same reasons', async () => {
 test('expectations set the exit code', async () => {
   const codeOf = async (claim: string) =>
     (
-      await counterpoint(['alerts', ...splitArguments(`rul*.yml ${short}`), '--expect', claim], {
+      await counterpoint(['alerts', ...splitArguments(`rul*.yml ${shortRun}`), '--expect', claim], {
         cwd: folder.path,
       })
     ).code;
@@ -124,23 +124,23 @@ describe('the built-in shop', () => {
 });
 
 test('stores after each run the partial result that Ctrl-C would print', async () => {
-  const kept: string[] = [];
-  const soFar = (text: string): void => {
-    kept.push(text);
+  const partialReports: string[] = [];
+  const onPartialReport = (text: string): void => {
+    partialReports.push(text);
   };
-  const argv = splitArguments(`alerts rules.yml ${short} --act Down=failover`);
-  await counterpoint(argv, { cwd: folder.path, soFar });
-  expect(kept[0]).toMatch(/Down +0s +1 of 1 [\s\S]*Stopped after 1 of 2 runs\./);
-  expect(kept[1]).toMatch(/Down +0s +2 of 2 [\s\S]*its\s+effect\s+is\s+unknown/);
-  await counterpoint([...argv, '--json'], { cwd: folder.path, soFar });
-  expect(JSON.parse(kept[2] ?? '')).toMatchObject({
+  const argv = splitArguments(`alerts rules.yml ${shortRun} --act Down=failover`);
+  await counterpoint(argv, { cwd: folder.path, soFar: onPartialReport });
+  expect(partialReports[0]).toMatch(/Down +0s +1 of 1 [\s\S]*Stopped after 1 of 2 runs\./);
+  expect(partialReports[1]).toMatch(/Down +0s +2 of 2 [\s\S]*its\s+effect\s+is\s+unknown/);
+  await counterpoint([...argv, '--json'], { cwd: folder.path, soFar: onPartialReport });
+  expect(JSON.parse(partialReports[2] ?? '')).toMatchObject({
     complete: false,
     alerts: [{ runs: 1 }, {}, {}],
   });
 });
 
 test('a recording rule gives a metric the name that the rules know', async () => {
-  const { out } = await alerts(`names.yml rules.yml ${short} --json`);
+  const { out } = await alerts(`names.yml rules.yml ${shortRun} --json`);
   const { alerts: found } = JSON.parse(out) as {
     readonly alerts: readonly { readonly alert: string; readonly falseAlarms: number }[];
   };
@@ -151,7 +151,7 @@ test.runIf(hasTool('promtool'))(
   'promtool sees the same alerts, and Prometheus loads the series',
   async () => {
     const { out } = await alerts(
-      `rules.yml names.yml ${short} --confirm promtool --series series.txt`,
+      `rules.yml names.yml ${shortRun} --confirm promtool --series series.txt`,
     );
     expect(out).toMatch(/promtool \S+ reports the same alerts at all 11 evaluation times/);
     const text = readFileSync(folder.file('series.txt'), 'utf8');
@@ -170,13 +170,13 @@ test.runIf(hasTool('promtool'))(
 test.each([
   ['csv', /^metric,[^\n]*\bcode,instance,[^\n]*,time_ms,value\n/],
   ['jsonl', /^\{"labels":\{.*"__name__":"up"/],
-])('the series are written as %s', async (format, begins) => {
-  await alerts(`rules.yml ${short} --series out.${format} --detect sum(up)`);
-  expect(readFileSync(folder.file(`out.${format}`), 'utf8')).toMatch(begins);
+])('the series are written as %s', async (format, prefix) => {
+  await alerts(`rules.yml ${shortRun} --series out.${format} --detect sum(up)`);
+  expect(readFileSync(folder.file(`out.${format}`), 'utf8')).toMatch(prefix);
 });
 
 test('the page has a bar for each alert and loads nothing', async () => {
-  await alerts(`rules.yml ${short} --out page.html`);
+  await alerts(`rules.yml ${shortRun} --out page.html`);
   const html = readFileSync(folder.file('page.html'), 'utf8');
   expect(html).toContain("default-src 'none'");
   expect(html).toContain('The first alert, Down, fires');
@@ -187,14 +187,14 @@ test('the page has a bar for each alert and loads nothing', async () => {
 });
 
 test('a remediating monitor is compared with a passive one, on the same seeds', async () => {
-  const line = `rules.yml ${short} --act Down=failover --out acting.html`;
+  const line = `rules.yml ${shortRun} --act Down=failover --out acting.html`;
   const { code, out } = await alerts(line);
   expect(code).toBe(0);
   expect(out).toContain('--act Down=failover');
   expect(out).toContain('automatic remediation: Down=failover, once in each run.');
-  const [, without = '', acting = ''] =
+  const [, withoutActions = '', withActions = ''] =
     /that failed +(\d+) ± \d+ +(\d+) ± \d+ +−\d+/.exec(out) ?? [];
-  expect(Number(acting)).toBeLessThan(Number(without));
+  expect(Number(withActions)).toBeLessThan(Number(withoutActions));
   const html = readFileSync(folder.file('acting.html'), 'utf8');
   for (const part of ['Who is notified, and when', 'What acting changes', 'failover (Down)'])
     expect(html).toContain(part);
@@ -231,8 +231,8 @@ describe('invalid input gives a one-line error', () => {
     ['rules.yml --severity 0.5', /must be a percentage/],
     ['rules.yml --prometheus 2.42', /the major version, 2 or 3/],
     ['rules.yml --map orders_total=request', /did you mean "requests"/],
-    [`rules.yml ${short} --map order_total=requests`, /did you mean "orders_total"/],
-    [`rules.yml ${short} --load 5`, /--load applies only to the built-in incidents/],
+    [`rules.yml ${shortRun} --map order_total=requests`, /did you mean "orders_total"/],
+    [`rules.yml ${shortRun} --load 5`, /--load applies only to the built-in incidents/],
     ['rules.yml --alertmanager names.yml', /names.yml has no `route`/],
     ['none*.yml', /no file matches none\*.yml/],
     ['missing.yml', /missing.yml/],
@@ -245,7 +245,7 @@ describe('invalid input gives a one-line error', () => {
     ],
     [`rules.yml --incident incidents --scenario quiet`, /the scenario quiet has no faults/],
   ])('%s', async (line, reason) => {
-    const { code, err } = await alerts(line.includes('--confirm') ? `${line} ${short}` : line);
+    const { code, err } = await alerts(line.includes('--confirm') ? `${line} ${shortRun}` : line);
     expect(err.trimEnd().split('\n').at(-1)).toMatch(reason);
     expect(code).toBe(2);
   });

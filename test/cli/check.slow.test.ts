@@ -2,7 +2,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts';
 
 /** Ends in b, although its property claims that c follows. */
-const stops = `
+const deadEndModule = `
 export const system = {
   kind: 'transition-system', name: 'stops',
   initial: () => ['a'], next: (s) => (s === 'a' ? [{ label: 'go', state: 'b' }] : []),
@@ -10,7 +10,7 @@ export const system = {
 };`;
 
 /** Has no properties. */
-const mute = `
+const noPropertiesModule = `
 export const system = {
   kind: 'transition-system', name: 'mute', initial: () => ['a'], next: () => [], properties: [],
 };`;
@@ -24,14 +24,14 @@ export const system = {
 
 const folder = folderWith({
   'votes.mjs': votes,
-  'mute.mjs': mute,
+  'mute.mjs': noPropertiesModule,
   'counter.mjs': modules.counter,
   'broken.ts': modules.broken,
-  'stops.mjs': stops,
+  'stops.mjs': deadEndModule,
 });
 afterAll(() => folder.remove());
 
-const small = 'check two-phase-commit --set participants=1 --scope crashes=0';
+const smallCheck = 'check two-phase-commit --set participants=1 --scope crashes=0';
 
 test('a system without a property does not hold', async () => {
   const { code, out } = await counterpoint(['check', folder.file('mute.mjs')]);
@@ -70,7 +70,7 @@ test('a search that stops at a violation explains how to check the other propert
 
 describe('check --json', () => {
   test('is one document with the fields of the contract, reduced and notAsked', async () => {
-    const { code, out, err } = await counterpoint(splitArguments(`${small} --json`));
+    const { code, out, err } = await counterpoint(splitArguments(`${smallCheck} --json`));
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const document = JSON.parse(out) as Record<string, unknown>;
     expect(Object.keys(document).sort()).toEqual(
@@ -149,9 +149,9 @@ describe('check --json', () => {
 
 describe('check', () => {
   test('prints scope and timing with the verdict, in words', async () => {
-    const { out } = await counterpoint(splitArguments(small), { width: 200 });
+    const { out } = await counterpoint(splitArguments(smallCheck), { width: 200 });
     expect(out).toMatch(/^holds /);
-    expect(out).toContain(`\ncounterpoint ${small}\n`);
+    expect(out).toContain(`\ncounterpoint ${smallCheck}\n`);
     expect(out).toContain('holds in every reachable state within crashes <= 0, partitions <= 0, ');
     expect(out).toContain('copies <= 1, loss, duplication, asynchronous timing');
     expect(out).toMatch(/AC1 agreement +in every state +holds/);
@@ -248,15 +248,17 @@ describe('check', () => {
     );
     expect(code).toBe(3);
     expect(out).toContain('it was interrupted');
-    expect(out).toMatch(/[\d,]+ distinct states/);
+    expect(out).toMatch(/[\d,]+ distinct states?/);
   });
 
   test('a check in a worker thread gives the same result', async () => {
-    const here = await counterpoint(splitArguments(`${small} --json`));
-    const existing = await counterpoint(splitArguments(`${small} --json`), { hasThreads: true });
+    const singleThreaded = await counterpoint(splitArguments(`${smallCheck} --json`));
+    const threaded = await counterpoint(splitArguments(`${smallCheck} --json`), {
+      hasThreads: true,
+    });
     const withoutTime = (text: string): string => text.replace(/"seconds":[\d.]+/, '');
-    expect(existing.code).toBe(0);
-    expect(withoutTime(existing.out)).toBe(withoutTime(here.out));
+    expect(threaded.code).toBe(0);
+    expect(withoutTime(threaded.out)).toBe(withoutTime(singleThreaded.out));
   });
 
   test('a user error in the worker thread also gives a one-line message', async () => {
@@ -277,8 +279,8 @@ describe('check', () => {
     const quiet = await counterpoint([...line, '--json'], { keepsProgress: true });
     expect(quiet.err).toBe('');
     const live = await counterpoint([...line, '--json'], { isLive: true });
-    const rewrite = '\r\u001b[K';
-    expect(live.err.startsWith(rewrite) && live.err.endsWith(rewrite)).toBe(true);
+    const clearLine = '\r\u001b[K';
+    expect(live.err.startsWith(clearLine) && live.err.endsWith(clearLine)).toBe(true);
     expect(live.err).not.toContain('\n');
     expect(live.err).toContain(' states, ');
     expect(JSON.parse(live.out)).toMatchObject({ verdict: 'unknown' });
@@ -322,8 +324,8 @@ describe('check --counterexamples', () => {
 test('a check that exhausts its budget suggests a smaller configuration', async () => {
   const builtIn = await counterpoint(splitArguments('check paxos --max-states 1000'));
   expect(builtIn.out).toContain('\n  counterpoint check paxos\n');
-  const own = await counterpoint(['check', folder.file('broken.ts'), '--max-states', '5']);
-  expect([own.code, own.out.replace(/\s+/g, ' ')]).toEqual([
+  const userSystem = await counterpoint(['check', folder.file('broken.ts'), '--max-states', '5']);
+  expect([userSystem.code, userSystem.out.replace(/\s+/g, ' ')]).toEqual([
     3,
     expect.stringContaining('or fewer faults (--scope crashes=0 loss=false duplication=false)'),
   ]);

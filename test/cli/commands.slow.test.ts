@@ -63,7 +63,7 @@ for (const [line, expectedCode, output, file] of cases)
 
 test('every command has a case', async () => {
   const { out } = await counterpoint(['--help']);
-  const listed = out.slice(out.indexOf('Commands:'), out.indexOf('\n  help '));
-  const commands = [...listed.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
+  const commandList = out.slice(out.indexOf('Commands:'), out.indexOf('\n  help '));
+  const commands = [...commandList.matchAll(/^ {2}([a-z]+) /gm)].map(([, name]) => name);
   expect(new Set(cases.map(([line]) => splitArguments(line)[0]))).toEqual(new Set(commands));
 });

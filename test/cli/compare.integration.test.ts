@@ -4,7 +4,7 @@ import { compile } from 'vega-lite';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { replay } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { linkedRun } from '../../src/reports/page/run-link.ts';
+import { decodeRunLink } from '../../src/reports/page/run-link.ts';
 import type { compare } from '../../src/studies/compare.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
@@ -19,7 +19,7 @@ const folder = folderWith({
 afterAll(() => folder.remove());
 
 /** A wrong result that the current test injects into the comparison. */
-const planted = vi.hoisted(() => ({ found: undefined as string | undefined }));
+const injected = vi.hoisted(() => ({ found: undefined as string | undefined }));
 
 vi.mock('../../src/studies/index.ts', async (original) => {
   const real = await original<{ readonly compare: typeof compare }>();
@@ -27,9 +27,9 @@ vi.mock('../../src/studies/index.ts', async (original) => {
     ...real,
     compare: async (options: Parameters<typeof compare>[0]) => {
       const result = await real.compare(options);
-      if (planted.found === undefined) return result;
+      if (injected.found === undefined) return result;
       const [first, ...others] = result.cells;
-      const cells = [{ ...first, found: planted.found, isEqual: false }, ...others];
+      const cells = [{ ...first, found: injected.found, isEqual: false }, ...others];
       return { ...result, cells, isEqual: false };
     },
   };
@@ -37,7 +37,7 @@ vi.mock('../../src/studies/index.ts', async (original) => {
 
 describe('compare', () => {
   test('writes the page and the data, prints their path, and exits 0 if all claims match', async () => {
-    planted.found = undefined;
+    injected.found = undefined;
     const { code, out } = await counterpoint(['compare', '--quick', '--out', 'fine'], {
       cwd: folder.path,
     });
@@ -78,12 +78,12 @@ describe('compare', () => {
     for (const [, file = ''] of links) expect(existsSync(folder.file(`fine/${file}`))).toBe(true);
     const [, file, link = ''] = links[0] ?? [];
     expect(file).toBe('explorer/two-phase-commit.html');
-    const run = await linkedRun(link, 'two-phase-commit');
+    const run = await decodeRunLink(link, 'two-phase-commit');
     expect(replay(twoPhaseCommit, run).same).toBe(true);
   });
 
   test('exits 1 when one cell is not as claimed, and names it with both values', async () => {
-    planted.found = '4711';
+    injected.found = '4711';
     const { code, out } = await counterpoint(
       ['compare', 'two-phase-commit', '--quick', '--out', 'bad'],
       {
@@ -96,7 +96,7 @@ describe('compare', () => {
   });
 
   test('--json is one document, progress apart', async () => {
-    planted.found = undefined;
+    injected.found = undefined;
     const argv = ['compare', 'two-phase-commit', '--quick', '--out', 'data', '--json'];
     const { code, out, err } = await counterpoint(argv, { cwd: folder.path });
     expect({ code, err }).toEqual({ code: 0, err: '' });
@@ -133,8 +133,8 @@ describe('compare', () => {
         cell.system === 'broken.mts' && cell.preset === 'crash',
     );
     const line = ['run', 'broken.mts', '--seed', seed, '--faults', 'crash', '--json'];
-    const again = JSON.parse((await counterpoint(line, { cwd: folder.path })).out);
-    expect(again.verdict).toBe('violated');
+    const repeated = JSON.parse((await counterpoint(line, { cwd: folder.path })).out);
+    expect(repeated.verdict).toBe('violated');
     expect(properties).toEqual(['nobody commits']);
   });
 

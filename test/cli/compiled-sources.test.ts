@@ -27,7 +27,7 @@ function write(name: string, text: string): void {
   writeFileSync(join(checkout, 'src', name), text);
 }
 
-async function answer(): Promise<unknown> {
+async function compileAndImport(): Promise<unknown> {
   await compileSources(checkout);
   // Importing the same URL would return the module that is already loaded.
   const copy = join(checkout, `.compiled-${performance.now()}`);
@@ -41,10 +41,10 @@ test('a source is compiled again when it changes, even if its size and its date 
   write('parts/one.ts', 'export const part: number = 1;');
   const date = new Date('2026-01-01');
   utimesSync(join(checkout, 'src/parts/one.ts'), date, date);
-  expect(await answer()).toBe(2);
+  expect(await compileAndImport()).toBe(2);
   write('parts/one.ts', 'export const part: number = 5;');
   utimesSync(join(checkout, 'src/parts/one.ts'), date, date);
-  expect(await answer()).toBe(6);
+  expect(await compileAndImport()).toBe(6);
 });
 
 test('the compiled copy of a deleted source is removed', async () => {
@@ -59,5 +59,5 @@ test('the compiled copy of a deleted source is removed', async () => {
 test('a string that looks like an import is not rewritten', async () => {
   const text = '\nimport { a } from "./a.ts";\n';
   write('sum.ts', `export const total = \`${text}\`;`);
-  expect(await answer()).toBe(text);
+  expect(await compileAndImport()).toBe(text);
 });

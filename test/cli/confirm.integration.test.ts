@@ -43,7 +43,10 @@ describe.concurrent('Spin agrees on', () => {
       `${system.name}, ${participants} participants, ${JSON.stringify(options)}`,
       async () => {
         const requested = await checkWithBoth(system, { ...options, parameters: { participants } });
-        expect(requested?.spin).toMatchObject({ agreed: true, distinct: requested?.own.distinct });
+        expect(requested?.spin).toMatchObject({
+          agreed: true,
+          distinct: requested?.checker.distinct,
+        });
         expect(requested?.spin.properties.map(({ name }) => name)).toContain('AC1 agreement');
       },
     );
@@ -54,14 +57,20 @@ describe.concurrent('Spin agrees on', () => {
   for (const { name } of calibration)
     test.runIf(hasSpin)(`${name}`, async () => {
       const requested = await checkWithBoth(builtInSystem(name), {});
-      expect(requested?.spin).toMatchObject({ agreed: true, distinct: requested?.own.distinct });
+      expect(requested?.spin).toMatchObject({
+        agreed: true,
+        distinct: requested?.checker.distinct,
+      });
     });
 
   for (const { name, variation, breaks, parameters, scope } of isFull ? bugs : bugs.slice(0, 4))
     test.runIf(hasSpin)(`two-phase commit with the bug ${name}, which it finds too`, async () => {
       const broken = variant(twoPhaseCommit, name, variation);
       const requested = await checkWithBoth(broken, { parameters, scope }, 3_000_000);
-      expect(requested?.spin).toMatchObject({ agreed: true, distinct: requested?.own.distinct });
+      expect(requested?.spin).toMatchObject({
+        agreed: true,
+        distinct: requested?.checker.distinct,
+      });
       const found =
         requested?.spin.properties.filter(({ verdict }) => verdict === 'violated') ?? [];
       // State assertions cannot express a bug that only blocks, or that shows only in a transition.
@@ -105,7 +114,7 @@ function isTimed(system: unknown): boolean {
 
 describe('a disagreement with Spin', () => {
   const system = builtInSystem('calibration/increment');
-  const own = check(system, { stopAtViolation: false });
+  const checkResult = check(system, { stopAtViolation: false });
   const model = exportPromela(system);
   if (model === undefined) throw new Error('there is no model');
   const [property] = model.properties;
@@ -113,8 +122,12 @@ describe('a disagreement with Spin', () => {
   const violated = new Set([property?.assertion ?? '']);
 
   test('is reported for a different state count', () => {
-    const response = { ...observed, stored: own.distinct + model.extraStates + 1, violated };
-    const { agreed, reason } = compareWithSpin(own, model, '6', response);
+    const response = {
+      ...observed,
+      stored: checkResult.distinct + model.extraStates + 1,
+      violated,
+    };
+    const { agreed, reason } = compareWithSpin(checkResult, model, '6', response);
     expect(agreed).toBe(false);
     expect(reason).toBe('it stores 14 states, but this check counts 13');
   });
@@ -122,34 +135,34 @@ describe('a disagreement with Spin', () => {
   test('is reported for a different verdict', () => {
     const response = {
       ...observed,
-      stored: own.distinct + model.extraStates,
+      stored: checkResult.distinct + model.extraStates,
       violated: new Set<string>(),
     };
-    const { agreed, reason } = compareWithSpin(own, model, '6', response);
+    const { agreed, reason } = compareWithSpin(checkResult, model, '6', response);
     expect(agreed).toBe(false);
     expect(reason).toBe('no increment is lost is holds in Spin and violated in this check');
   });
 
   test('is not reported for a verdict that depends on a timeout which neither search reached', () => {
-    const open = own.properties.map((property) => ({
+    const undecided = checkResult.properties.map((property) => ({
       ...property,
       verdict: 'unknown',
       reason: 'late timers',
     }));
     const response = {
       ...observed,
-      stored: own.distinct + model.extraStates,
+      stored: checkResult.distinct + model.extraStates,
       violated: new Set<string>(),
     };
-    const result = { ...own, properties: open } as typeof own;
+    const result = { ...checkResult, properties: undecided } as typeof checkResult;
     const { agreed, properties, leftOut } = compareWithSpin(result, model, '6', response);
     expect({ agreed, properties }).toEqual({ agreed: true, properties: [] });
-    expect(leftOut.map(({ name }) => name)).toEqual(own.properties.map(({ name }) => name));
+    expect(leftOut.map(({ name }) => name)).toEqual(checkResult.properties.map(({ name }) => name));
   });
 
   test('is not reported if Spin ran out of resources', () => {
     const response = { kind: 'unknown', reason: 'it ran out of memory' } as const;
-    expect(compareWithSpin(own, model, '6', response)).toMatchObject({ agreed: null });
+    expect(compareWithSpin(checkResult, model, '6', response)).toMatchObject({ agreed: null });
   });
 });
 

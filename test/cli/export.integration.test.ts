@@ -21,10 +21,10 @@ describe('the exported model', () => {
   test('has the operations of the given workload', async () => {
     const operation = { type: 'REQUEST', service: 'service', call: 'x' };
     folder.write('one.json', JSON.stringify([{ process: 'client1', operation, atMs: 0 }]));
-    const calm = 'check service --scope crashes=0 loss=false duplication=false';
-    const defaultValue = await requested(`${calm} --export promela usual.pml`);
-    const one = await requested(`${calm} --workload one.json --export promela one.pml`);
-    expect(one.distinct).toBeLessThan(defaultValue.distinct);
+    const faultFreeCheck = 'check service --scope crashes=0 loss=false duplication=false';
+    const defaultResult = await requested(`${faultFreeCheck} --export promela usual.pml`);
+    const one = await requested(`${faultFreeCheck} --workload one.json --export promela one.pml`);
+    expect(one.distinct).toBeLessThan(defaultResult.distinct);
   });
 
   test('is rejected under timed timing before any work', async () => {

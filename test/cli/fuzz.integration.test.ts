@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { readersFolder, root as repository } from '../examples/pages.ts';
+import { createUserFolder, root as repository } from '../examples/pages.ts';
 import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts';
 
 const folder = folderWith({ 'broken.ts': modules.broken, 'counter.mjs': modules.counter });
@@ -80,7 +80,7 @@ describe('fuzz', () => {
   });
 
   test('the printed test runs, and fails until the bug is fixed', async () => {
-    const own = readersFolder();
+    const own = createUserFolder();
     try {
       const system = own.file(
         'broken.ts',

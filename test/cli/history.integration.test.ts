@@ -56,7 +56,7 @@ describe('history', () => {
     ['store-without-sessions.edn', 'kv', 1],
   ])(
     "%s with model %s exits with %i and prints the library's result as JSON",
-    async (file, model, exit) => {
+    async (file, model, exitCode) => {
       const { code, out, err } = await counterpoint([
         'history',
         `${data}/${file}`,
@@ -64,10 +64,10 @@ describe('history', () => {
         model,
         '--json',
       ]);
-      expect({ code, err }).toEqual({ code: exit, err: '' });
+      expect({ code, err }).toEqual({ code: exitCode, err: '' });
       const { operations } = readHistory(readFileSync(`${data}/${file}`, 'utf8'));
-      const { partitions: _, ...library } = checkHistory(operations, builtInModel(model));
-      expect(JSON.parse(out)).toEqual(JSON.parse(JSON.stringify({ version: 1, ...library })));
+      const { partitions: _, ...libraryResult } = checkHistory(operations, builtInModel(model));
+      expect(JSON.parse(out)).toEqual(JSON.parse(JSON.stringify({ version: 1, ...libraryResult })));
     },
   );
 
@@ -157,7 +157,7 @@ describe('history', () => {
 });
 
 /** `%` is the folder. */
-const wrong: readonly (readonly [string, RegExp])[] = [
+const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['history', /`history` needs a history FILE, or - for standard input/],
   ['history %/good.edn', /checked against a model; add --model register/],
   ['history %/good.edn --model', /--model .*needs a value/],
@@ -199,7 +199,7 @@ const wrong: readonly (readonly [string, RegExp])[] = [
   ],
 ];
 
-test.each(wrong)('counterpoint %s gives a one-line error', async (line, text) => {
+test.each(usageErrors)('counterpoint %s gives a one-line error', async (line, text) => {
   const argv = splitArguments(line.replaceAll('%', folder.path));
   const { code, out, err } = await counterpoint(argv);
   expect({ code, out }).toEqual({ code: 2, out: '' });

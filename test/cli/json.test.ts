@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseJson, parseJsonLine } from '../../src/cli/files/json.ts';
 
-const parses = (text: string): boolean => {
+const isValidJson = (text: string): boolean => {
   try {
     JSON.parse(text);
     return true;
@@ -31,9 +31,9 @@ describe('JSON is read', () => {
     );
     let rejected = 0;
     fc.assert(
-      fc.property(change, ([at, length, put]) => {
-        const text = base.slice(0, at) + put + base.slice(at + length);
-        if (parses(text)) return;
+      fc.property(change, ([at, length, insertion]) => {
+        const text = base.slice(0, at) + insertion + base.slice(at + length);
+        if (isValidJson(text)) return;
         rejected++;
         expect(() => parseJson(text, 'x')).toThrow(
           /^x is not valid JSON at line \d+, column \d+: ./,

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
-const never = 'export const mayCommit = () => false;';
+const neverCommits = 'export const mayCommit = () => false;';
 const folder = folderWith({});
 afterAll(folder.remove);
 const lab = (line: string) => counterpoint(splitArguments(`lab ${line}`), { cwd: folder.path });
@@ -14,9 +14,9 @@ test('a student writes the starter file, which is then graded by default and nev
   expect(code).toBe(0);
   expect(out).toContain('0 of 10 points');
   expect(out).toContain('mayCommit is not written yet.');
-  folder.write('lab3.ts', never);
+  folder.write('lab3.ts', neverCommits);
   expect((await lab('3 --init')).code).toBe(2);
-  expect(readFileSync(folder.file('lab3.ts'), 'utf8')).toBe(never);
+  expect(readFileSync(folder.file('lab3.ts'), 'utf8')).toBe(neverCommits);
 });
 
 test('a folder is graded with its subfolders, and no submission stops or affects the others', async () => {
@@ -24,10 +24,10 @@ test('a folder is graded with its subfolders, and no submission stops or affects
   const files = {
     'a.ts': 'export const mayCommit = () => { while (true) {} };',
     'b.mjs': 'while (true) {}',
-    'c.ts': `Array.prototype.map = null; process.exit(); ${never}`,
+    'c.ts': `Array.prototype.map = null; process.exit(); ${neverCommits}`,
     'd.ts': 'export const mayCommit = (',
     'e.ts': 'export const mayComit = () => true;',
-    'f g/rules.ts': `console.log('debug'); ${never}`,
+    'f g/rules.ts': `console.log('debug'); ${neverCommits}`,
     'h.zip': '',
   };
   for (const [name, source] of Object.entries(files)) folder.write(`class/${name}`, source);
@@ -44,7 +44,7 @@ test('a folder is graded with its subfolders, and no submission stops or affects
 });
 
 test('--json has the points and the reason of each requirement', async () => {
-  folder.write('never.ts', never);
+  folder.write('never.ts', neverCommits);
   const { submissions } = JSON.parse((await lab('3 never.ts --json')).out);
   expect(submissions).toMatchObject([{ file: 'never.ts', points: 0, maxPoints: 10 }]);
   expect(submissions[0].requirements[0]).toMatchObject({

@@ -42,10 +42,13 @@ test('nor does the replay of such a run', async () => {
 test.each([
   ['', /^holds: .*, but 1 of 1 request got no response$/m],
   ['--runs 3', /^holds: .*, but 3 of 3 requests got no response$/m],
-])('the verdict line counts the requests without a response: run %s', async (more, verdict) => {
-  const line = `run two-phase-commit --seed 1 --crash coordinator@before:1:PREPARE ${more}`;
-  expect((await counterpoint(splitArguments(line))).out).toMatch(verdict);
-});
+])(
+  'the verdict line counts the requests without a response: run %s',
+  async (extraArgs, verdict) => {
+    const line = `run two-phase-commit --seed 1 --crash coordinator@before:1:PREPARE ${extraArgs}`;
+    expect((await counterpoint(splitArguments(line))).out).toMatch(verdict);
+  },
+);
 
 describe('run --runs', () => {
   test('--json is one document: outcomes, properties, figures with intervals, distributions', async () => {
@@ -73,14 +76,11 @@ describe('run --runs', () => {
   });
 
   test('writes the same bytes whatever the number of threads', async () => {
-    const alone = await counterpoint(splitArguments(`${line} --json`));
+    const singleThreaded = await counterpoint(splitArguments(`${line} --json`));
     for (const workers of [1, 2]) {
-      const world = { hasThreads: true };
-      const threads = await counterpoint(
-        splitArguments(`${line} --workers ${workers} --json`),
-        world,
-      );
-      expect(threads).toEqual(alone);
+      const io = { hasThreads: true };
+      const threads = await counterpoint(splitArguments(`${line} --workers ${workers} --json`), io);
+      expect(threads).toEqual(singleThreaded);
     }
   });
 
@@ -154,16 +154,16 @@ describe('run --runs', () => {
 
   test('interrupted within its first runs, it exits with 3 and does not say that none has ended', async () => {
     const line = 'run two-phase-commit --seed 1 --runs 2000';
-    const atOnce = {
+    const interruptAtOnce = {
       onInterrupt: (stop: () => void) => {
         stop();
         return () => {};
       },
     };
-    const { code, out } = await counterpoint(splitArguments(line), atOnce);
+    const { code, out } = await counterpoint(splitArguments(line), interruptAtOnce);
     expect(code).toBe(3);
     expect(out).toMatch(/unknown: stopped too early; [^\n]* no batch was complete\n$/);
-    const { out: text } = await counterpoint(splitArguments(`${line} --json`), atOnce);
+    const { out: text } = await counterpoint(splitArguments(`${line} --json`), interruptAtOnce);
     expect(JSON.parse(text)).toMatchObject({ verdict: 'unknown', runs: 0, asked: 2000 });
   });
 
@@ -200,7 +200,7 @@ describe('run --runs', () => {
 
   test('stops both systems at one Ctrl-C, and says that nothing was compared', async () => {
     const line = 'run two-phase-commit --seed 1 --runs 2000 --workers 1 --against two-phase-commit';
-    const interrupted = () => {
+    const interruptingIo = () => {
       let isFirst = true;
       return {
         width: 200,
@@ -211,10 +211,10 @@ describe('run --runs', () => {
         },
       };
     };
-    const { code, out } = await counterpoint(splitArguments(line), interrupted());
+    const { code, out } = await counterpoint(splitArguments(line), interruptingIo());
     expect(code).toBe(3);
     expect(out).toContain('Nothing was compared');
-    const { out: text } = await counterpoint(splitArguments(`${line} --json`), interrupted());
+    const { out: text } = await counterpoint(splitArguments(`${line} --json`), interruptingIo());
     expect(JSON.parse(text)).toMatchObject({ verdict: 'unknown', against: null });
   });
 
@@ -229,8 +229,8 @@ describe('run --runs', () => {
     [`--runs 5 --against ${folder.file('counter.mjs')}`, 'abstract system'],
     ['--runs 5 --set participants=0', 'participants'],
   ])('%s gives a one-line error', async (options, sentence) => {
-    const typed = splitArguments(`run two-phase-commit --seed 1 ${options}`);
-    const { code, out, err } = await counterpoint(typed);
+    const argv = splitArguments(`run two-phase-commit --seed 1 ${options}`);
+    const { code, out, err } = await counterpoint(argv);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toContain(sentence);
     expect(err.trimEnd()).not.toContain('\n');

@@ -46,12 +46,12 @@ test('a counterexample is printed as a trace, and its command replays it', async
 });
 
 test('a run of a variant is shown as it was recorded', async () => {
-  const never = variant(system, 'never', {
+  const alwaysViolated = variant(system, 'never', {
     properties: ({ invariant }) => [
       invariant('nothing is picked', ({ records }) => records('warehouse').durable.length === 0),
     ],
   });
-  const { message, command } = failureOf(() => expect(never).toHoldInRun({ seed: 1 }));
+  const { message, command } = failureOf(() => expect(alwaysViolated).toHoldInRun({ seed: 1 }));
   expect(message).toContain('warehouse receives ORDER_PLACED from orders');
   expect(command.at(-1)).toBe('--recorded');
   expect((await runProgram(command)).printed).toContain('ORDER_PLACED');

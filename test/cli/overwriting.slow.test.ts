@@ -18,7 +18,7 @@ const files = {
 };
 const folder = folderWith(files);
 afterAll(() => folder.remove());
-const place = { cwd: folder.path };
+const io = { cwd: folder.path };
 mkdirSync(folder.file('flows'));
 folder.write('flows/a.asl.json', JSON.stringify(definition));
 symlinkSync(folder.file('flows/a.asl.json'), folder.file('page.html'));
@@ -43,7 +43,7 @@ test.each([
   'run two-phase-commit --seed 1 --faults faults --trace faults',
 ])('%s is rejected', async (line) => {
   const before = readdirSync(folder.path);
-  const { code, err } = await counterpoint(splitArguments(line), place);
+  const { code, err } = await counterpoint(splitArguments(line), io);
   expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('would overwrite') });
   expect(readdirSync(folder.path)).toEqual(before);
   for (const [name, text] of Object.entries(files))
@@ -53,13 +53,13 @@ test.each([
 test('an earlier output is replaced, even if it has the name of the system', async () => {
   for (const seed of [1, 2]) {
     const line = `run two-phase-commit --seed ${seed} --trace two-phase-commit`;
-    expect((await counterpoint(splitArguments(line), place)).code).toBe(0);
+    expect((await counterpoint(splitArguments(line), io)).code).toBe(0);
   }
   expect(readFileSync(folder.file('two-phase-commit'), 'utf8')).toContain('"seed":2');
 });
 
 test('the writer protects whatever a command has read, but not what a program has', async () => {
-  const rewrite = async () => writeText('faults', await readText('faults', place), place);
+  const rewrite = async () => writeText('faults', await readText('faults', io), io);
   await expect(trackInputs(rewrite)).rejects.toThrow('faults would overwrite the input faults');
   await expect(rewrite()).resolves.toBeUndefined();
 });

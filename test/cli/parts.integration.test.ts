@@ -38,11 +38,11 @@ const folder = folderWith({
 afterAll(() => folder.remove());
 
 const line = 'run ping.ts --seed 1 --runs 2010 --faults delay';
-const here = { cwd: folder.path };
-const make = (parts: string, more = '', world = {}) =>
-  counterpoint(splitArguments(`${line} --parts ${parts} ${more}`), { ...here, ...world });
+const io = { cwd: folder.path };
+const runParts = (parts: string, extraArgs = '', ioOverrides = {}) =>
+  counterpoint(splitArguments(`${line} --parts ${parts} ${extraArgs}`), { ...io, ...ioOverrides });
 const merged = async (parts: string): Promise<string> => {
-  const { out } = await counterpoint(splitArguments(`merge ${parts} --json`), here);
+  const { out } = await counterpoint(splitArguments(`merge ${parts} --json`), io);
   return out;
 };
 const filesIn = (parts: string): Readonly<Record<string, string>> =>
@@ -64,14 +64,14 @@ const interruptedAfter = (slices: number) => ({
 
 describe('the parts of many runs', () => {
   test('have the same totals and files, whatever the sharding, order and interruptions', async () => {
-    expect((await make('whole')).code).toBe(1);
+    expect((await runParts('whole')).code).toBe(1);
     const [sum, files] = [await merged('whole'), filesIn('whole')];
     expect(JSON.parse(sum)).toMatchObject({ runs: 2010, asked: 2010, verdict: 'violated' });
-    const splits = fc.integer({ min: 1, max: 3 }).chain((of) =>
+    const splits = fc.integer({ min: 1, max: 3 }).chain((shardCount) =>
       fc.record({
         order: fc.shuffledSubarray(
-          Array.from({ length: of }, (_, index) => `--shard ${index + 1}/${of}`),
-          { minLength: of },
+          Array.from({ length: shardCount }, (_, index) => `--shard ${index + 1}/${shardCount}`),
+          { minLength: shardCount },
         ),
         stopAfter: fc.nat(12),
         lost: fc.constantFrom('block-000000.json', 'block-000001.json', 'block-000002.json'),
@@ -81,13 +81,13 @@ describe('the parts of many runs', () => {
     await fc.assert(
       fc.asyncProperty(splits, async ({ order, stopAfter, lost }) => {
         rmSync(folder.file('parts'), { recursive: true, force: true });
-        const first = await make('parts', order[0], interruptedAfter(stopAfter));
+        const first = await runParts('parts', order[0], interruptedAfter(stopAfter));
         if (first.out.includes('missing')) interrupted++;
-        for (const shard of order) await make('parts', shard);
+        for (const shard of order) await runParts('parts', shard);
         expect(await merged('parts')).toBe(sum);
         // A deleted block is recomputed, even with different sharding.
         rmSync(join(folder.file('parts'), lost));
-        await make('parts');
+        await runParts('parts');
         expect(filesIn('parts')).toEqual(files);
       }),
       { seed: 5, numRuns: 3 },
@@ -96,17 +96,17 @@ describe('the parts of many runs', () => {
   });
 
   test('with one block have the same totals as a run without --parts', async () => {
-    const few = 'run ping.ts --seed 1 --runs 700 --faults delay';
-    await counterpoint(splitArguments(`${few} --parts few`), here);
+    const smallRun = 'run ping.ts --seed 1 --runs 700 --faults delay';
+    await counterpoint(splitArguments(`${smallRun} --parts few`), io);
     expect(await merged('few')).toBe(
-      (await counterpoint(splitArguments(`${few} --json`), here)).out,
+      (await counterpoint(splitArguments(`${smallRun} --json`), io)).out,
     );
   });
 
   test('that are incomplete give unknown, and the missing blocks are listed', async () => {
-    const calm = 'run ping.ts --seed 1 --runs 2010 --parts calm --shard 2/3';
-    expect((await counterpoint(splitArguments(calm), here)).code).toBe(0);
-    const { code, err, out } = await counterpoint(splitArguments('merge calm'), here);
+    const faultFreeRun = 'run ping.ts --seed 1 --runs 2010 --parts calm --shard 2/3';
+    expect((await counterpoint(splitArguments(faultFreeRun), io)).code).toBe(0);
+    const { code, err, out } = await counterpoint(splitArguments('merge calm'), io);
     expect([code, err]).toEqual([
       3,
       '2 of 3 blocks are missing in calm (0, 2); repeat the same `run` commands to compute them\n',
@@ -117,7 +117,7 @@ describe('the parts of many runs', () => {
   test('of other runs, and damaged ones, are rejected', async () => {
     const other = await counterpoint(
       splitArguments('run ping.ts --seed 2 --runs 2010 --faults delay --parts whole'),
-      here,
+      io,
     );
     expect(other).toMatchObject({
       code: 2,
@@ -127,7 +127,7 @@ describe('the parts of many runs', () => {
       join(folder.file('whole'), name),
     ) as [string, string];
     writeFileSync(second, readFileSync(first));
-    expect(await counterpoint(splitArguments('merge whole'), here)).toMatchObject({
+    expect(await counterpoint(splitArguments('merge whole'), io)).toMatchObject({
       code: 2,
       err: expect.stringContaining('block-000001.json is not a block of the runs in runs.json'),
     });
@@ -137,7 +137,7 @@ describe('the parts of many runs', () => {
     folder.write('limit.mjs', 'export const limit = 1;');
     folder.write('uses.ts', "import './limit.mjs'; export { system } from './ping.ts';");
     const call = (parts: string) =>
-      counterpoint(splitArguments(`run uses.ts --seed 1 --runs 5 --parts ${parts}`), here);
+      counterpoint(splitArguments(`run uses.ts --seed 1 --runs 5 --parts ${parts}`), io);
     expect([(await call('code')).code, (await call('code')).code]).toEqual([0, 0]);
     cpSync(folder.file('code'), folder.file('older'), { recursive: true });
     const header = readFileSync(folder.file('older/runs.json'), 'utf8');
@@ -158,29 +158,29 @@ describe('the parts of many runs', () => {
     ['run ping.ts --seed 1 --runs 2000000', 'more than 1000000 need --parts DIR'],
     ['merge nowhere', 'nowhere has no runs.json'],
   ])('%s is rejected with a suggested fix', async (call, text) => {
-    const { code, err } = await counterpoint(splitArguments(call), here);
+    const { code, err } = await counterpoint(splitArguments(call), io);
     expect(code).toBe(2);
     expect(err).toContain(text);
   });
 });
 
 test('a folder of 0.1.0 is continued only if its blocks can be reproduced', async () => {
-  await make('old', '--shard 1/3');
+  await runParts('old', '--shard 1/3');
   const { code: _, ...header } = JSON.parse(filesIn('old')['runs.json'] ?? '');
   const text = `${JSON.stringify({ ...header, release: '0.1.0' })}\n`;
   folder.write('old/runs.json', text);
-  const of = createHash('sha256').update(text).digest('hex').slice(0, 16);
-  const block = { ...JSON.parse(filesIn('old')['block-000000.json'] ?? ''), of };
+  const shardCount = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  const block = { ...JSON.parse(filesIn('old')['block-000000.json'] ?? ''), of: shardCount };
 
   folder.write('old/block-000000.json', JSON.stringify({ ...block, digest: '0'.repeat(16) }));
   const before = filesIn('old');
-  expect(await make('old')).toMatchObject({
+  expect(await runParts('old')).toMatchObject({
     code: 2,
     err: expect.stringContaining('could not be reproduced'),
   });
   expect(filesIn('old')).toEqual(before);
 
   folder.write('old/block-000000.json', JSON.stringify(block));
-  await make('old');
+  await runParts('old');
   expect(JSON.parse(await merged('old'))).toMatchObject({ runs: 2010, verdict: 'violated' });
 });

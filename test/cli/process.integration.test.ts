@@ -18,13 +18,16 @@ afterAll(() => {
 
 const command = join(root, 'bin/counterpoint.mjs');
 
-interface Ended {
+interface ProcessResult {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
 }
 
-function start(argv: readonly string[], watch: (err: string, kill: () => void) => void = () => {}) {
+function start(
+  argv: readonly string[],
+  onStderr: (err: string, kill: () => void) => void = () => {},
+) {
   const child = spawn(process.execPath, [command, ...argv], {
     cwd: root,
     env: { ...process.env, npm_lifecycle_event: '' },
@@ -38,9 +41,9 @@ function start(argv: readonly string[], watch: (err: string, kill: () => void) =
   });
   child.stderr.on('data', (chunk: Buffer) => {
     err += chunk.toString();
-    watch(err, () => child.kill('SIGINT'));
+    onStderr(err, () => child.kill('SIGINT'));
   });
-  return new Promise<Ended>((resolve) => {
+  return new Promise<ProcessResult>((resolve) => {
     child.on('close', (code) => {
       children.delete(child);
       resolve({ code, out, err });
@@ -77,10 +80,10 @@ describe('the process', () => {
          settled: ({ all }) => all.every((process: { in(path: string): boolean }) => process.in('awake')),
        });`,
     );
-    const ran = await start(['run', path, '--seed', '1', '--json']);
+    const result = await start(['run', path, '--seed', '1', '--json']);
     // The system has no properties, so the verdict is unknown.
-    expect({ code: ran.code, err: ran.err }).toEqual({ code: 3, err: '' });
-    expect(JSON.parse(ran.out)).toMatchObject({ outcome: 'recovered', virtualMs: 30 });
+    expect({ code: result.code, err: result.err }).toEqual({ code: 3, err: '' });
+    expect(JSON.parse(result.out)).toMatchObject({ outcome: 'recovered', virtualMs: 30 });
     const checked = await start(['check', path, '--json']);
     expect({ code: checked.code, err: checked.err }).toEqual({ code: 3, err: '' });
     expect(JSON.parse(checked.out)).toMatchObject({ complete: true, distinct: 2 });
@@ -104,8 +107,15 @@ describe('the process', () => {
     async () => {
       const rules = join(folder, 'rules.yml');
       writeFileSync(rules, 'groups: [{ name: shop, rules: [{ alert: Down, expr: up == 0 }] }]');
-      const short = ['--incident', 'incidents', '--scenario', 'dependency-down', '--runs', '1000'];
-      const { code, out } = await start(['alerts', rules, ...short], (err, interrupt) => {
+      const shortRun = [
+        '--incident',
+        'incidents',
+        '--scenario',
+        'dependency-down',
+        '--runs',
+        '1000',
+      ];
+      const { code, out } = await start(['alerts', rules, ...shortRun], (err, interrupt) => {
         if (/\d of 1,000 runs/.test(err)) interrupt();
       });
       expect(code).toBe(3);
@@ -132,20 +142,20 @@ describe('the process', () => {
 
 test('two signals in quick succession do not end the process before it prints the result', () => {
   vi.useFakeTimers();
-  const listeners = () => process.listenerCount('SIGTERM');
-  const before = listeners();
+  const listenerCount = () => process.listenerCount('SIGTERM');
+  const before = listenerCount();
   let stops = 0;
-  const ignore = processIo().onInterrupt(() => {
+  const unsubscribe = processIo().onInterrupt(() => {
     stops++;
   });
   process.emit('SIGTERM');
   // The command may finish its work before the second signal arrives.
-  ignore();
-  expect(listeners()).toBe(before + 1);
+  unsubscribe();
+  expect(listenerCount()).toBe(before + 1);
   process.emit('SIGTERM');
   expect(stops).toBe(1);
   vi.runAllTimers();
-  expect(listeners()).toBe(before);
+  expect(listenerCount()).toBe(before);
   vi.useRealTimers();
 });
 

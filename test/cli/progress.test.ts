@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatTaskProgress } from '../../src/cli/output/progress.ts';
 
-const work = (result: number) => ({ what: 'runs', done: result, of: 100 });
+const progressAt = (result: number) => ({ what: 'runs', done: result, of: 100 });
 
 test.each([
   // No estimate is printed before there is enough data.
@@ -14,5 +14,5 @@ test.each([
   [60, 50, '[#####-----] 50 %, about 60 s left: runs'],
   [90, 95, '[##########] 95 %, a few seconds left: runs'],
 ])('after %d s, with %d of 100 done: %s', (seconds, result, text) => {
-  expect(formatTaskProgress(work(result), seconds)).toBe(text);
+  expect(formatTaskProgress(progressAt(result), seconds)).toBe(text);
 });

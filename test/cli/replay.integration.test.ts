@@ -19,9 +19,9 @@ describe('replay of a run', () => {
   test('reaches the same state and the same verdict', async () => {
     const line = 'run two-phase-commit --seed 5 --faults chaos --set votes=any --json';
     const result = await json([...splitArguments(line), '--trace', trace]);
-    const again = await counterpoint(['replay', trace, '--json']);
-    expect({ code: again.code, err: again.err }).toEqual({ code: 0, err: '' });
-    expect(JSON.parse(again.out)).toEqual({
+    const replayed = await counterpoint(['replay', trace, '--json']);
+    expect({ code: replayed.code, err: replayed.err }).toEqual({ code: 0, err: '' });
+    expect(JSON.parse(replayed.out)).toEqual({
       version: 1,
       system: 'two-phase-commit',
       origin: 'run',
@@ -65,9 +65,9 @@ describe('replay of a run', () => {
       },
     );
     expect(code).toBe(1);
-    const again = await counterpoint(['replay', trace], { cwd: folder.path });
-    expect(again.code).toBe(1);
-    expect(again.out).toContain('violated: nobody commits');
+    const replayed = await counterpoint(['replay', trace], { cwd: folder.path });
+    expect(replayed.code).toBe(1);
+    expect(replayed.out).toContain('violated: nobody commits');
   });
 });
 

@@ -117,8 +117,8 @@ describe('run', () => {
     expect(command).toBe(
       'counterpoint run two-phase-commit --seed "a seed" --scenario fault-free --set participants=2 --set votes=any --crash p1@after:1:PREPARE --for 300',
     );
-    const again = await counterpoint(splitArguments(command.replace(/^counterpoint /, '')));
-    expect(again.out).toBe(first.out);
+    const rerun = await counterpoint(splitArguments(command.replace(/^counterpoint /, '')));
+    expect(rerun.out).toBe(first.out);
   });
 
   test('prints the verdict, the outcome with its reason, the properties and the metrics', async () => {
@@ -143,16 +143,16 @@ describe('run', () => {
 
   test('a crash point restarts the node after --for', async () => {
     const crash = 'run two-phase-commit --seed 1 --crash coordinator@before:1:COMMIT --json';
-    const forEver = await json(crash);
-    const back = await json(`${crash} --for 500`);
-    expect(forEver).toMatchObject({ outcome: 'blocked', metrics: { crashes: 1, restarts: 0 } });
-    expect(back).toMatchObject({ outcome: 'recovered', metrics: { crashes: 1, restarts: 1 } });
+    const permanent = await json(crash);
+    const restarted = await json(`${crash} --for 500`);
+    expect(permanent).toMatchObject({ outcome: 'blocked', metrics: { crashes: 1, restarts: 0 } });
+    expect(restarted).toMatchObject({ outcome: 'recovered', metrics: { crashes: 1, restarts: 1 } });
   });
 
   test('--horizon says when the run ends, and is a part of the command that repeats it', async () => {
-    const short = 'run kv-raft --seed 1 --horizon 100';
-    expect(await json(`${short} --json`)).toMatchObject({ outcome: 'unknown', virtualMs: 100 });
-    const { out, code } = await counterpoint(splitArguments(short));
+    const shortRun = 'run kv-raft --seed 1 --horizon 100';
+    expect(await json(`${shortRun} --json`)).toMatchObject({ outcome: 'unknown', virtualMs: 100 });
+    const { out, code } = await counterpoint(splitArguments(shortRun));
     expect(code).toBe(0);
     expect(out).toContain('--horizon 100');
     expect(out).toContain('unknown: the run ended at its horizon of 100 ms');
@@ -215,12 +215,13 @@ describe('run', () => {
   });
 
   test('--crash all says why the outcome is unknown, unless a violation ended the run', async () => {
-    const of = async (file: string): Promise<string> =>
+    const outputOf = async (file: string): Promise<string> =>
       (await counterpoint(splitArguments(`run docs/examples/${file} --seed 1 --crash all`))).out;
-    const open = /^unknown \(2 of 16 runs\): nothing more can happen, and "paid" is not reached$/m;
-    expect(await of('first-with-log.ts')).toMatch(open);
-    const violated = await of('first.ts');
-    expect(violated).toMatch(open);
+    const unknownPattern =
+      /^unknown \(2 of 16 runs\): nothing more can happen, and "paid" is not reached$/m;
+    expect(await outputOf('first-with-log.ts')).toMatch(unknownPattern);
+    const violated = await outputOf('first.ts');
+    expect(violated).toMatch(unknownPattern);
     expect(violated).not.toContain('the run ends at its first violation');
   });
 
@@ -246,9 +247,9 @@ describe('run', () => {
     // All operations have the same call id, so each waits for the previous one.
     const operation = { type: 'REQUEST', service: 'service', call: 'x' };
     const arrivals = { kind: 'poisson', perSecond: 600 };
-    const open = [{ loop: 'open', arrivals, mix: [{ operation }] }];
+    const unknownPattern = [{ loop: 'open', arrivals, mix: [{ operation }] }];
     const file = folder.file('open.json');
-    writeFileSync(file, JSON.stringify(open));
+    writeFileSync(file, JSON.stringify(unknownPattern));
     const line = `run service --seed 1 --workload ${file}`;
     const { out } = await counterpoint(splitArguments(line), { width: 200 });
     const { operations } = (await json(`${line} --json`)).metrics as Run['metrics'];
@@ -261,17 +262,17 @@ describe('run', () => {
 
   test('the crash table stops at Ctrl-C with the partial result and exit 3', async () => {
     const line = 'run two-phase-commit --seed 1 --crash coordinator';
-    const interrupted = {
+    const interruptingIo = {
       width: 200,
       onInterrupt: (stop: () => void) => {
         stop();
         return () => {};
       },
     };
-    const { code, out } = await counterpoint(splitArguments(line), interrupted);
+    const { code, out } = await counterpoint(splitArguments(line), interruptingIo);
     expect(code).toBe(3);
     expect(out).toMatch(/Stopped after 2 of \d+ runs: .* were not tested\./);
-    const { out: text } = await counterpoint(splitArguments(`${line} --json`), interrupted);
+    const { out: text } = await counterpoint(splitArguments(`${line} --json`), interruptingIo);
     expect(JSON.parse(text)).toMatchObject({ complete: false, crashes: [{}, {}] });
   });
 });
@@ -287,14 +288,14 @@ describe('--export', () => {
   });
 
   test('into a file leaves the normal output unchanged, and replay exports the same', async () => {
-    const [file, again, trace] = ['run.mmd', 'again.mmd', 'run.jsonl'].map(folder.file) as string[];
+    const [file, rerun, trace] = ['run.mmd', 'again.mmd', 'run.jsonl'].map(folder.file) as string[];
     const first = await counterpoint(
       splitArguments(`${line} --export mermaid ${file} --trace ${trace} --json`),
     );
     expect(JSON.parse(first.out)).toMatchObject({ outcome: 'blocked' });
-    const second = await counterpoint(splitArguments(`replay ${trace} --export mermaid ${again}`));
+    const second = await counterpoint(splitArguments(`replay ${trace} --export mermaid ${rerun}`));
     expect(second.out).toContain('Written for mermaid');
-    expect(readFileSync(again ?? '', 'utf8')).toBe(readFileSync(file ?? '', 'utf8'));
+    expect(readFileSync(rerun ?? '', 'utf8')).toBe(readFileSync(file ?? '', 'utf8'));
   });
 
   test.each([
@@ -366,12 +367,14 @@ describe('help', () => {
 });
 
 describe('a message that its receiver never handles', () => {
-  const own = folderWith({ 'misspelt.ts': modules.twice.replace("type: 'HIT'", "type: 'HTI'") });
-  afterAll(() => own.remove());
+  const userFolder = folderWith({
+    'misspelt.ts': modules.twice.replace("type: 'HIT'", "type: 'HTI'"),
+  });
+  afterAll(() => userFolder.remove());
   const warning = /sends HTI to target, and no state of target has .* did you mean "HIT"\?/;
 
-  test.each(['', '--runs 2', '--crash target'])('is named by run %s', async (more) => {
-    const line = `run ${own.path}/misspelt.ts --seed 1 ${more}`;
+  test.each(['', '--runs 2', '--crash target'])('is named by run %s', async (extraArgs) => {
+    const line = `run ${userFolder.path}/misspelt.ts --seed 1 ${extraArgs}`;
     const { out } = await counterpoint(splitArguments(line.trim()));
     expect(out.replaceAll(/\s+/g, ' ')).toMatch(warning);
     const document = await counterpoint(splitArguments(`${line.trim()} --json`));

@@ -81,14 +81,16 @@ test('rejects the file of a module whose package was changed', () => {
   const rules = folder.file('node_modules/rules/src/cli/limit.js');
   mkdirSync(dirname(rules), { recursive: true });
   writeFileSync(rules, 'exports.limit = 2;');
-  const typed = ['check', folder.file('packed.ts'), '--json', '--save', folder.file('packed')];
+  const argv = ['check', folder.file('packed.ts'), '--json', '--save', folder.file('packed')];
   // In a separate process, since a process imports a package only once.
-  const ask = (...more: readonly string[]) =>
-    spawnSync(process.execPath, ['bin/counterpoint.mjs', ...typed, ...more], { encoding: 'utf8' });
-  expect(ask('--max-states', '500')).toMatchObject({ status: 3 });
-  expect(ask('--max-states', '600')).toMatchObject({ status: 3 });
+  const runCheck = (...extraArgs: readonly string[]) =>
+    spawnSync(process.execPath, ['bin/counterpoint.mjs', ...argv, ...extraArgs], {
+      encoding: 'utf8',
+    });
+  expect(runCheck('--max-states', '500')).toMatchObject({ status: 3 });
+  expect(runCheck('--max-states', '600')).toMatchObject({ status: 3 });
   writeFileSync(rules, 'exports.limit = 3;');
-  const { status, stderr } = ask();
+  const { status, stderr } = runCheck();
   expect(stderr).toMatch(/was saved before the files of \S*mine were changed; delete it/);
   expect(status).toBe(2);
 });

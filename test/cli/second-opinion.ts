@@ -14,8 +14,8 @@ import { hasTool } from '../prerequisites.ts';
 
 export const hasSpin = hasTool('spin');
 
-export interface CheckConfig {
-  readonly own: CheckResult;
+export interface CrossCheck {
+  readonly checker: CheckResult;
   readonly spin: Confirmation;
 }
 
@@ -24,14 +24,14 @@ export async function checkWithBoth(
   system: AnySystem | AnyTransitionSystem,
   config: Pick<CheckOptions, 'parameters' | 'scope' | 'timing'>,
   maxStates = 200_000,
-): Promise<CheckConfig | undefined> {
+): Promise<CrossCheck | undefined> {
   const full = { ...config, maxStates };
-  const own = check(system as AnySystem, { ...full, reduce: false, stopAtViolation: false });
-  if (!own.complete) return undefined;
+  const checker = check(system as AnySystem, { ...full, reduce: false, stopAtViolation: false });
+  if (!checker.complete) return undefined;
   const model = exportPromela(system, full);
   if (model === undefined) throw new Error('the check came to an end and the export did not');
-  const spin = await confirmWithSpin(own, model, await spinVersion(), {
+  const spin = await confirmWithSpin(checker, model, await spinVersion(), {
     onInterrupt: () => () => {},
   });
-  return { own, spin };
+  return { checker, spin };
 }

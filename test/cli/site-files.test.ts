@@ -35,8 +35,8 @@ test('writing again replaces or removes the earlier pages, and nothing else', as
   );
   await writeSite(new Map([['index.html', '2']]), 'out', folder.path);
   expect(readFileSync(folder.file('out/index.html'), 'utf8')).toBe('2');
-  const kept = ['out/x/old.html', 'out/CNAME', 'outside.txt'].map((file) =>
+  const stillExist = ['out/x/old.html', 'out/CNAME', 'outside.txt'].map((file) =>
     existsSync(folder.file(file)),
   );
-  expect(kept).toEqual([false, true, true]);
+  expect(stillExist).toEqual([false, true, true]);
 });

@@ -43,8 +43,8 @@ test('check paxos puts its bounds in the verdict, and prints a command that repe
   expect(text).toContain('Proved only within the smaller of these bounds: 1b reports truthfully');
   const [, states, command = ''] =
     /2\. holds: .*?\(([\d,]+) states.*? counterpoint (check .*?) 3\. /.exec(text) ?? [];
-  const again = await counterpoint(splitArguments(command));
-  expect([again.code, again.out]).toEqual([
+  const rerun = await counterpoint(splitArguments(command));
+  expect([rerun.code, rerun.out]).toEqual([
     0,
     expect.stringContaining(`${states} distinct states`),
   ]);

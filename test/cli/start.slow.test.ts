@@ -9,12 +9,12 @@ import '../../docs/examples/order-saga.test.ts';
 
 const folder = folderWith({ 'taken.test.ts': 'mine' });
 afterAll(() => folder.remove());
-const place = { cwd: folder.path };
+const io = { cwd: folder.path };
 
 describe('demo', () => {
   test('prints a run and draws it, on terminals of any width', async () => {
     for (const width of [80, 50]) {
-      const { code, out } = await counterpoint(['demo', '--out', 'demo.html'], { ...place, width });
+      const { code, out } = await counterpoint(['demo', '--out', 'demo.html'], { ...io, width });
       expect(code).toBe(0);
       expect(out).toContain('coordinator is down');
       const prose = out.split('\n').filter((line) => !line.startsWith('  '));
@@ -26,7 +26,7 @@ describe('demo', () => {
   });
 
   test('does not overwrite a file that it did not write', async () => {
-    const { code, err } = await counterpoint(['demo', '--out', 'taken.test.ts'], place);
+    const { code, err } = await counterpoint(['demo', '--out', 'taken.test.ts'], io);
     expect(code).toBe(2);
     expect(err).toContain('taken.test.ts already exists');
     expect(readFileSync(folder.file('taken.test.ts'), 'utf8')).toBe('mine');
@@ -35,7 +35,7 @@ describe('demo', () => {
 
 describe('init', () => {
   test('writes the system and its test under the name', async () => {
-    const { code, out } = await counterpoint(['init', 'shop'], place);
+    const { code, out } = await counterpoint(['init', 'shop'], io);
     expect(code).toBe(0);
     expect(out).toContain('\n  counterpoint check shop.ts\n');
     expect(readFileSync(folder.file('shop.ts'), 'utf8')).toContain(`name: 'shop'`);
@@ -43,7 +43,7 @@ describe('init', () => {
   });
 
   test('order writes an order flow as a saga', async () => {
-    expect((await counterpoint(['init', 'order'], place)).code).toBe(0);
+    expect((await counterpoint(['init', 'order'], io)).code).toBe(0);
     const system = readFileSync(folder.file('order.ts'), 'utf8');
     expect(system).toContain(`name: 'order'`);
     expect(system).toContain('const saga =');
@@ -51,7 +51,7 @@ describe('init', () => {
   });
 
   test.each(['saga', 'outbox'])('%s writes the program of the tutorial', async (name) => {
-    expect((await counterpoint(['init', name], place)).code).toBe(0);
+    expect((await counterpoint(['init', name], io)).code).toBe(0);
     const example = new URL(`../../docs/examples/${name}.ts`, import.meta.url);
     expect(readFileSync(folder.file(`${name}.ts`), 'utf8')).toBe(readFileSync(example, 'utf8'));
     expect(readFileSync(folder.file(`${name}.test.ts`), 'utf8')).toContain(`from './${name}.ts'`);
@@ -62,7 +62,7 @@ describe('init', () => {
     ['taken', 'taken.test.ts already exists'],
     ['../shop', 'the name is "../shop"'],
   ])('rejects %s and writes nothing', async (name, text) => {
-    const { code, err } = await counterpoint(['init', name], place);
+    const { code, err } = await counterpoint(['init', name], io);
     expect(code).toBe(2);
     expect(err).toContain(text);
     expect(readFileSync(folder.file('taken.test.ts'), 'utf8')).toBe('mine');
@@ -90,11 +90,11 @@ describe('list', () => {
 
 test('run --picture draws the run, and the output stays as it is', async () => {
   const argv = ['run', 'two-phase-commit', '--seed', '1'];
-  const { out } = await counterpoint([...argv, '--picture', 'run.svg'], place);
-  expect(out).toBe((await counterpoint(argv, place)).out);
+  const { out } = await counterpoint([...argv, '--picture', 'run.svg'], io);
+  expect(out).toBe((await counterpoint(argv, io)).out);
   const svg = readFileSync(folder.file('run.svg'), 'utf8');
   expect(svg).toMatch(/^<svg [\s\S]*coordinator[\s\S]*PREPARE[\s\S]*<\/svg>\s*$/);
-  await counterpoint([...argv, '--picture', 'run.html'], place);
+  await counterpoint([...argv, '--picture', 'run.html'], io);
   const page = readFileSync(folder.file('run.html'), 'utf8');
   expect(page).toMatch(/^<!doctype html>/);
   expect(page).toContain('class="space-time"');

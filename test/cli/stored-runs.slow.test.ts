@@ -11,7 +11,7 @@ import { type AnySystem, type RunFile, run, runFileOf } from '../../src/index.ts
 import { failsChecksum, sealRunFile } from '../../src/model/relation/run-checksum.ts';
 import { release } from '../../src/model/release.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
-import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
+import { decodeRunLink, linkOf } from '../../src/reports/page/run-link.ts';
 import { counterpoint, folderWith, modules, root, splitArguments } from './terminal.ts';
 
 const folder = folderWith({});
@@ -19,7 +19,7 @@ afterAll(() => folder.remove());
 
 const systemNamed = (name: string) => builtInSystem(name) as AnySystem;
 const read = (path: string): RunFile => parseRunFile(readFileSync(path, 'utf8'), path);
-const stored = (name: string): RunFile => read(`${root}/test/cli/stored/${name}.jsonl`);
+const readStored = (name: string): RunFile => read(`${root}/test/cli/stored/${name}.jsonl`);
 const command = (line: string, input = '') =>
   counterpoint(splitArguments(line), { cwd: folder.path, width: 400, input });
 const replay = (file: RunFile, options = '') => command(`replay - ${options}`, runFileText(file));
@@ -32,14 +32,14 @@ const multiPaxos = run(systemNamed('multi-paxos'), {
 const fresh = runFileOf(multiPaxos);
 
 /** The file as 0.1.0 wrote it. */
-function legacy({ header, decisions, footer }: RunFile): RunFile {
+function toLegacyFormat({ header, decisions, footer }: RunFile): RunFile {
   const { release: _release, ...oldHeader } = header;
   const { result: _result, checksum: _checksum, ...oldFooter } = footer;
   return { header: oldHeader, decisions, footer: oldFooter };
 }
 
 /** An intact file, as code with other behaviour would have written it. */
-function byOtherCode(change: Partial<RunFile>): RunFile {
+function resealWith(change: Partial<RunFile>): RunFile {
   const file = { ...fresh, footer: { state: '0'.repeat(16) }, ...change };
   return sealRunFile(
     file,
@@ -53,7 +53,7 @@ test('the version in run files is that of the package', () => {
 });
 
 describe('a counterexample to Raft that a correction has made impossible', () => {
-  const file = stored('check-kv-raft');
+  const file = readStored('check-kv-raft');
 
   test('replays as unknown, with its recorded verdict and decisions', async () => {
     expect(await replayJson(file)).toMatchObject({
@@ -82,13 +82,13 @@ describe('a counterexample to Raft that a correction has made impossible', () =>
 });
 
 test('a path whose last state has another digest replays with a note', async () => {
-  const { code, out } = await replay(stored('explorer-service'));
+  const { code, out } = await replay(readStored('explorer-service'));
   expect(code).toBe(0);
   expect(out).toMatch(/note: the built-in system "service" has changed since version 0\.1\.0/);
 });
 
 test('a swarm run is recognised by its seed, whatever the digest of its last state', async () => {
-  const file = stored('run-two-phase-commit-swarm');
+  const file = readStored('run-two-phase-commit-swarm');
   const json = await replayJson({ ...file, footer: { ...file.footer, state: '0'.repeat(16) } });
   expect(json).toMatchObject({ verdict: 'holds', same: true });
   expect(json).not.toHaveProperty('corrected');
@@ -104,7 +104,7 @@ test.each<[string, Partial<RunFile>]>([
   ],
   ['a parameter', { header: { ...fresh.header, parameters: { gone: 1 } } }],
 ])('a run opens whole although %s is gone', async (_, change) => {
-  for (const file of [byOtherCode(change), legacy(byOtherCode(change))]) {
+  for (const file of [resealWith(change), toLegacyFormat(resealWith(change))]) {
     const { verdict, corrected, recorded } = await replayJson(file);
     expect([verdict, corrected.divergesAt]).toEqual(['unknown', 1]);
     expect(corrected.reason).toContain('gone');
@@ -115,7 +115,7 @@ test.each<[string, Partial<RunFile>]>([
 });
 
 test('a run that ends earlier than the corrected code does is not reported as stuck', async () => {
-  const json = await replayJson(byOtherCode({ decisions: fresh.decisions.slice(0, 2) }));
+  const json = await replayJson(resealWith({ decisions: fresh.decisions.slice(0, 2) }));
   expect(json).toMatchObject({ verdict: 'unknown', corrected: { divergesAt: null } });
 });
 
@@ -128,7 +128,7 @@ test('a run that was cut off while busy is not reported as stuck by newer rules'
     { system: busy.system, verdict: 'holds', violated: [], outcome: 'blocked' },
     busy.end,
   );
-  for (const one of [file, legacy(file)])
+  for (const one of [file, toLegacyFormat(file)])
     expect(await replayJson(one)).toMatchObject({
       verdict: 'unknown',
       outcome: 'unknown',
@@ -147,13 +147,13 @@ test('the explorer follows a run of a system that reads a clock', () => {
 describe('an edited file does not pass as corrected', () => {
   const shortened = { ...fresh, decisions: fresh.decisions.slice(0, 2) };
   const { checksum: _, ...unsealed } = fresh.footer;
-  const commit = stored('run-two-phase-commit-swarm');
+  const commit = readStored('run-two-phase-commit-swarm');
   test.each<[string, RunFile]>([
     ['with decisions removed', shortened],
     ['with its checksum removed too', { ...shortened, footer: unsealed }],
     ['with another parameter', { ...fresh, header: { ...fresh.header, parameters: { x: 1 } } }],
     ['with another system', { ...fresh, header: { ...fresh.header, system: 'raft' } }],
-    ['of 0.1.0, with decisions removed', legacy(shortened)],
+    ['of 0.1.0, with decisions removed', toLegacyFormat(shortened)],
     ['of 0.1.0, of a system that never changed', { ...commit, footer: { state: '0'.repeat(16) } }],
   ])('%s', async (_, file) => {
     const { code, out, err } = await replay(file, '--json');
@@ -168,7 +168,7 @@ describe('an edited file does not pass as corrected', () => {
 
 test('the checksum survives the file format, a link and reordered keys', async () => {
   const header = Object.fromEntries(Object.entries(fresh.header).reverse()) as RunFile['header'];
-  const linked = await linkedRun(await linkOf(fresh), 'multi-paxos');
+  const linked = await decodeRunLink(await linkOf(fresh), 'multi-paxos');
   for (const file of [parseRunFile(runFileText(fresh), ''), linked, { ...fresh, header }])
     expect(failsChecksum(file)).toBe(false);
 });
@@ -200,7 +200,9 @@ describe("a run of the user's module", () => {
     const replayOf = (name: string, text: string, recordedText = text) => {
       folder.write(name, text);
       const module = createHash('sha256').update(recordedText).digest('hex');
-      return replay(legacy({ ...fresh, header: { ...fresh.header, system: name, module } }));
+      return replay(
+        toLegacyFormat({ ...fresh, header: { ...fresh.header, system: name, module } }),
+      );
     };
     const misspelt = modules.good.replace('parameters:', 'parametres:');
     const { code, out } = await replayOf('misspelt.ts', misspelt);
@@ -214,7 +216,7 @@ describe("a run of the user's module", () => {
   test('without properties keeps the verdict that 0.1.0 gave it', async () => {
     folder.write('mute.ts', modules.mute);
     await command('run mute.ts --seed 1 --trace mute.jsonl');
-    const { code, out } = await replay(legacy(read(folder.file('mute.jsonl'))));
+    const { code, out } = await replay(toLegacyFormat(read(folder.file('mute.jsonl'))));
     expect(code).toBe(0);
     expect(out).toContain('holds: as recorded, but no property is evaluated');
   });

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { main } from '../../src/cli/command.ts';
 import type { ExitCode, Io } from '../../src/cli/io.ts';
 
-export interface Ended {
+export interface CommandResult {
   readonly code: ExitCode;
   readonly out: string;
   readonly err: string;
@@ -15,14 +15,14 @@ export interface Ended {
 /** Whether a command prints these depends on the speed of the computer. */
 const progressLines = /^[\d,]+ (states, .* to expand, .*|of .* runs?, .* s left)\n/gm;
 
-/** Runs the command in this process, on the simulated terminal that `world` describes. */
+/** Runs the command in this process, on the simulated terminal that `ioOverrides` describes. */
 export async function counterpoint(
   argv: readonly string[],
-  world: Partial<Io> & { readonly input?: string; readonly keepsProgress?: boolean } = {},
-): Promise<Ended> {
+  ioOverrides: Partial<Io> & { readonly input?: string; readonly keepsProgress?: boolean } = {},
+): Promise<CommandResult> {
   let out = '';
   let err = '';
-  const { input = '', keepsProgress = false, ...io } = world;
+  const { input = '', keepsProgress = false, ...io } = ioOverrides;
   const code = await main(argv, {
     out: (text) => {
       out += text;

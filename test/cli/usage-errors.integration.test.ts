@@ -21,10 +21,10 @@ const first = readFileSync(join(root, 'docs/examples/first.ts'), 'utf8').replace
   "'xstate'",
   JSON.stringify(import.meta.resolve('xstate')),
 );
-const here = JSON.stringify(new URL('../../src/index.ts', import.meta.url).href);
-const slip = (right: string, wrong: string): string => {
+const indexUrl = JSON.stringify(new URL('../../src/index.ts', import.meta.url).href);
+const withTypo = (right: string, wrong: string): string => {
   expect(first).toContain(right);
-  return first.replace(right, wrong).replace("'counterpoint'", here);
+  return first.replace(right, wrong).replace("'counterpoint'", indexUrl);
 };
 
 const folder = folderWith({
@@ -36,29 +36,31 @@ const folder = folderWith({
   'odd.mjs': 'export const system = { name: "odd" };',
   'thrower.ts': modules.thrower,
   'counter.mjs': modules.counter,
-  'target.ts': slip("CHARGED: 'paid'", "CHARGED: 'piad'"),
-  'late-target.ts': slip(
+  'target.ts': withTypo("CHARGED: 'paid'", "CHARGED: 'piad'"),
+  'late-target.ts': withTypo(
     'machine: bank',
     "machine: createMachine({ id: 'bank', on: { CHARGE: '.open' } }) as never",
   ),
-  'late-id.ts': slip(
+  'late-id.ts': withTypo(
     'machine: bank',
     "machine: createMachine({ id: 'bank', on: { CHARGE: '#bnak.open' } }) as never",
   ),
-  'initial.ts': slip("initial: 'waiting'", "initial: 'wating'"),
-  'in.ts': slip("in('paid')", "in('piad')"),
-  'process.ts': slip('processes.shop', 'processes.shpo'),
-  'default.ts': slip('export const system =', 'export default'),
-  'other-name.ts': slip('export const system', 'export const payment'),
-  'package.ts': slip("'counterpoint'", "'counterpont'"),
-  'import.ts': first.replaceAll('defineProcess', 'defineProces').replace("'counterpoint'", here),
-  'unimported.ts': slip('{ defineProcess, ', '{ '),
-  'text.ts': slip("{ type: 'CHARGED' }))", "'CHARGED' as never))"),
-  'first-message.ts': slip("{ type: 'CHARGE' }", "{ kind: 'CHARGE' } as never"),
-  'truth.ts': slip("shop.in('paid')", "shop.in('paid') ? 'yes' : ('no' as never)"),
-  'number.ts': slip('.length <= 1', '.length + 1 as never'),
-  'settled.ts': slip('  network:', "  settled: () => 'yes' as never,\n  network:"),
-  'network.ts': slip('loss: true', 'los: true'),
+  'initial.ts': withTypo("initial: 'waiting'", "initial: 'wating'"),
+  'in.ts': withTypo("in('paid')", "in('piad')"),
+  'process.ts': withTypo('processes.shop', 'processes.shpo'),
+  'default.ts': withTypo('export const system =', 'export default'),
+  'other-name.ts': withTypo('export const system', 'export const payment'),
+  'package.ts': withTypo("'counterpoint'", "'counterpont'"),
+  'import.ts': first
+    .replaceAll('defineProcess', 'defineProces')
+    .replace("'counterpoint'", indexUrl),
+  'unimported.ts': withTypo('{ defineProcess, ', '{ '),
+  'text.ts': withTypo("{ type: 'CHARGED' }))", "'CHARGED' as never))"),
+  'first-message.ts': withTypo("{ type: 'CHARGE' }", "{ kind: 'CHARGE' } as never"),
+  'truth.ts': withTypo("shop.in('paid')", "shop.in('paid') ? 'yes' : ('no' as never)"),
+  'number.ts': withTypo('.length <= 1', '.length + 1 as never'),
+  'settled.ts': withTypo('  network:', "  settled: () => 'yes' as never,\n  network:"),
+  'network.ts': withTypo('loss: true', 'los: true'),
   'note.txt': 'hello',
   'broken.json': '[{"fault":',
   'number.json': '5',
@@ -94,7 +96,7 @@ writeFileSync(join(folder.path, 'project/shop.ts'), "import 'counterpoint';");
 afterAll(() => folder.remove());
 
 /** The command line, and the expected error message. `%` is the folder. */
-const wrong: readonly (readonly [string, RegExp])[] = [
+const usageErrors: readonly (readonly [string, RegExp])[] = [
   // Errors in the command line.
   ['', /name a command: demo, init, list, run, merge, fuzz, check/],
   ['runn two-phase-commit', /no command "runn"; did you mean "run"\?/],
@@ -314,7 +316,7 @@ const wrong: readonly (readonly [string, RegExp])[] = [
 ];
 
 describe('invalid usage gives a one-line error', () => {
-  test.each(wrong)('counterpoint %s', async (line, text) => {
+  test.each(usageErrors)('counterpoint %s', async (line, text) => {
     const argv = splitArguments(line.replaceAll('%', folder.path));
     const { code, out, err } = await counterpoint(argv);
     expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -323,7 +325,7 @@ describe('invalid usage gives a one-line error', () => {
     expect(err.trimEnd()).toMatch(text);
   });
 
-  test.each(wrong)('and with --json too: counterpoint %s', async (line, text) => {
+  test.each(usageErrors)('and with --json too: counterpoint %s', async (line, text) => {
     const argv = splitArguments(line.replaceAll('%', folder.path));
     const { code, out, err } = await counterpoint([...argv, '--json']);
     expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -332,9 +334,9 @@ describe('invalid usage gives a one-line error', () => {
 });
 
 test('a file named without its extension is suggested, and not its test', async () => {
-  const own = folderWith({ 'payment.test.ts': '', 'payment.ts': '', 'payment.md': '' });
-  const { code, err } = await counterpoint(['check', 'payment'], { cwd: own.path });
-  own.remove();
+  const userFolder = folderWith({ 'payment.test.ts': '', 'payment.ts': '', 'payment.md': '' });
+  const { code, err } = await counterpoint(['check', 'payment'], { cwd: userFolder.path });
+  userFolder.remove();
   const text = 'there is no built-in system "payment"; did you mean the file payment.ts?\n';
   expect([code, err]).toEqual([2, text]);
 });

@@ -17,7 +17,7 @@ const hanging = {
   States: { Begin: { Type: 'Pass', Next: 'Approve' }, Approve: callback },
 };
 const json = JSON.stringify(hanging, null, 2);
-const fine = '{"StartAt":"Done","States":{"Done":{"Type":"Succeed"}}}';
+const validDefinition = '{"StartAt":"Done","States":{"Done":{"Type":"Succeed"}}}';
 const doubled = processOf(
   node('parallelGateway', 'fork'),
   tasks('a', 'b', 'Approve'),
@@ -56,8 +56,8 @@ function project(files: Readonly<Record<string, string>>) {
     mkdirSync(dirname(folder.file(name)), { recursive: true });
     writeFileSync(folder.file(name), text);
   }
-  const run = (line: string, inside = '.') =>
-    counterpoint(['workflow', ...splitArguments(line)], { cwd: folder.file(inside) });
+  const run = (line: string, subfolder = '.') =>
+    counterpoint(['workflow', ...splitArguments(line)], { cwd: folder.file(subfolder) });
   return {
     folder,
     run,
@@ -111,7 +111,7 @@ test.each([
   ],
   ['plan.json', plan({ definition: JSON.stringify(hanging) })],
 ])('%s fails alone and in a folder, at the line of the state', async (name, text) => {
-  const { run, data } = project({ [name]: text, 'fine.asl.json': fine });
+  const { run, data } = project({ [name]: text, 'fine.asl.json': validDefinition });
   expect([(await run(name)).code, (await run('.')).code]).toEqual([1, 1]);
   const [{ findings }] = (await data('.')).workflows;
   const { file, line } = findings[0].location;
@@ -124,7 +124,7 @@ test.each([
 describe('a folder', () => {
   test('lists what it skips, and that does not fail the command', async () => {
     const { run, data } = project({
-      'fine.asl.json': fine,
+      'fine.asl.json': validDefinition,
       'cdk.out/tree.json': JSON.stringify({ tree: { definitionString: json } }),
       'README.md': json,
       'main.tf': 'resource "aws_sfn_state_machine" "a" { definition = file("fine.asl.json") }',
@@ -151,7 +151,10 @@ describe('a folder', () => {
   });
 
   test('follows symbolic links, also one that leads back', async () => {
-    const { folder, data } = project({ 'elsewhere/a.json': json, 'here/fine.asl.json': fine });
+    const { folder, data } = project({
+      'elsewhere/a.json': json,
+      'here/fine.asl.json': validDefinition,
+    });
     symlinkSync('../elsewhere/a.json', folder.file('here/link.json'));
     symlinkSync('.', folder.file('here/loop'));
     symlinkSync('gone', folder.file('here/gone.asl.json'));
@@ -171,7 +174,7 @@ describe('a folder', () => {
     ['plan.json', plan({}), /knows only after apply/],
     ['broken.json', json.slice(0, -3), /broken.json is neither JSON nor YAML/],
   ])('exits with 2 if %s cannot be read, as the file alone does', async (name, text, reason) => {
-    const { run } = project({ [name]: text, 'fine.asl.json': fine });
+    const { run } = project({ [name]: text, 'fine.asl.json': validDefinition });
     expect(await run(name)).toMatchObject({ code: 2, err: expect.stringMatching(reason) });
     const { code, out } = await run('.');
     expect([code, out.replace(/\s+/g, ' ')]).toEqual([2, expect.stringMatching(reason)]);
@@ -183,14 +186,14 @@ test('--fail-on sets the least severity that fails', async () => {
     'error.json': json,
     'warning.bpmn': processOf(tasks('stray'), flows('s>e')),
   });
-  const codes = async (file: string) =>
+  const exitCodes = async (file: string) =>
     Promise.all(
       ['never', 'error', 'warning', 'note'].map(
         async (level) => (await run(`${file} --fail-on ${level}`)).code,
       ),
     );
-  expect(await codes('error.json')).toEqual([0, 1, 1, 1]);
-  expect(await codes('warning.bpmn')).toEqual([0, 0, 1, 1]);
+  expect(await exitCodes('error.json')).toEqual([0, 1, 1, 1]);
+  expect(await exitCodes('warning.bpmn')).toEqual([0, 0, 1, 1]);
   expect((await run('error.json --fail-on eror')).code).toBe(2);
 });
 
@@ -199,7 +202,7 @@ describe('the config file', () => {
     project({
       'counterpoint.config.json': JSON.stringify(config),
       'flows/a.json': json,
-      'flows/fine.asl.json': fine,
+      'flows/fine.asl.json': validDefinition,
     });
   const reason = 'the manager always answers';
 
@@ -299,12 +302,12 @@ test('SARIF has each finding with its rule and line, suppressed ones, and what w
 });
 
 test('what Ctrl-C would print has the findings so far, and never says that nothing was found', async () => {
-  const { folder } = project({ 'a.json': json, 'b.asl.json': fine });
+  const { folder } = project({ 'a.json': json, 'b.asl.json': validDefinition });
   const kept: string[] = [];
-  const quiet = () => {};
+  const noop = () => {};
   await main(['workflow', '.', '--json'], {
-    out: quiet,
-    err: quiet,
+    out: noop,
+    err: noop,
     soFar: (text) => kept.push(text),
     readInput: async () => '',
     cwd: folder.path,
@@ -313,7 +316,7 @@ test('what Ctrl-C would print has the findings so far, and never says that nothi
     isLive: false,
     calledAs: 'counterpoint',
     hasThreads: false,
-    onInterrupt: () => quiet,
+    onInterrupt: () => noop,
   });
   expect(JSON.parse(kept[0] as string).workflows).toMatchObject([
     { isComplete: false },

@@ -119,9 +119,9 @@ describe('a folder of workflows', () => {
 
   test('files in other encodings are read, or named, and never left out', async () => {
     const other = folderWith({});
-    const foreign = order.replaceAll('ReserveStock', 'Prüfung');
-    writeFileSync(other.file('utf-16.asl.json'), Buffer.from(`\uFEFF${foreign}`, 'utf16le'));
-    writeFileSync(other.file('windows.asl.json'), Buffer.from(foreign, 'latin1'));
+    const nonAscii = order.replaceAll('ReserveStock', 'Prüfung');
+    writeFileSync(other.file('utf-16.asl.json'), Buffer.from(`\uFEFF${nonAscii}`, 'utf16le'));
+    writeFileSync(other.file('windows.asl.json'), Buffer.from(nonAscii, 'latin1'));
     const cwd = other.path;
     const { out } = await counterpoint(['workflow', '.'], { cwd });
     expect(out).toContain('1 of 1 workflow can wait forever.');
@@ -241,8 +241,8 @@ describe('invalid input gives a one-line error', () => {
 });
 
 describe('a definition is read literally, or rejected', () => {
-  const definition = (task: string, more = ''): string =>
-    `{"StartAt":"A","States":{"A":{"Type":"Task","Resource":"arn:aws:states:::sqs:sendMessage",${task}"End":true}${more}}}`;
+  const definition = (task: string, extraFields = ''): string =>
+    `{"StartAt":"A","States":{"A":{"Type":"Task","Resource":"arn:aws:states:::sqs:sendMessage",${task}"End":true}${extraFields}}}`;
 
   test.each([
     ['"TimeoutSeconds":"30",', /States\.A\.TimeoutSeconds: it is "30"; write it without quotes/],

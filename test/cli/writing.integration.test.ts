@@ -15,14 +15,14 @@ import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts
 const faults = '[{"fault":"loss","probability":0.1}]';
 const folder = folderWith({ 'own.mjs': modules.counter, 'f.json': faults, 'index.html': 'mine' });
 afterAll(() => folder.remove());
-const place = { cwd: folder.path };
+const io = { cwd: folder.path };
 
 describe('a written file', () => {
   test('atomically replaces the old one, keeps its mode, and leaves no temporary file', async () => {
     folder.write('mode.txt', 'old');
     chmodSync(folder.file('mode.txt'), 0o640);
     const before = readdirSync(folder.path);
-    await writeText('mode.txt', 'new', place);
+    await writeText('mode.txt', 'new', io);
     expect(readFileSync(folder.file('mode.txt'), 'utf8')).toBe('new');
     expect(statSync(folder.file('mode.txt')).mode & 0o777).toBe(0o640);
     expect(readdirSync(folder.path)).toEqual(before);
@@ -31,7 +31,7 @@ describe('a written file', () => {
   test('is written through a symbolic link, which is kept', async () => {
     folder.write('target.txt', 'old');
     symlinkSync(folder.file('target.txt'), folder.file('link.txt'));
-    await writeText('link.txt', 'new', place);
+    await writeText('link.txt', 'new', io);
     expect(readFileSync(folder.file('target.txt'), 'utf8')).toBe('new');
   });
 
@@ -73,7 +73,7 @@ test.each([
   ['compare two-phase-commit --quick --out .', 'index.html already exists and was not written by'],
 ])('counterpoint %s is rejected, and every file is as it was', async (line, text) => {
   const before = readdirSync(folder.path).map((name) => readFileSync(folder.file(name), 'utf8'));
-  const { code, err } = await counterpoint(splitArguments(line), place);
+  const { code, err } = await counterpoint(splitArguments(line), io);
   expect(code).toBe(2);
   expect(err).toContain(text);
   const after = readdirSync(folder.path).map((name) => readFileSync(folder.file(name), 'utf8'));
@@ -83,16 +83,16 @@ test.each([
 describe('a folder that has a report', () => {
   const all = '{"counterpoint":"comparison","version":2,"seed":1}';
   const latency = '{"counterpoint":"comparison","version":2,"systems":["latency"],"seed":1}';
-  const own = '{"counterpoint":"comparison","version":1,"systems":["a.mjs"]}';
+  const comparisonJson = '{"counterpoint":"comparison","version":1,"systems":["a.mjs"]}';
 
   test.each([
     ['latency', all, 'compare-latency'],
-    ['latency', own, 'compare-latency'],
+    ['latency', comparisonJson, 'compare-latency'],
     ['latency', latency, '.'],
     ['latency', '', '.'],
     ['raft latency', latency, 'compare-latency-raft'],
     ['', latency, '.'],
-    ['', own, '.'],
+    ['', comparisonJson, '.'],
   ])('takes `compare %s` beside %s', async (systems, data, expected) => {
     const folder = folderWith({ 'data.json': data });
     const found = await reportFolder('.', splitArguments(systems), {
@@ -128,7 +128,7 @@ test.each([
   ['run service --seed 1 --workload users.json', /users is 1000000000; .*from 1 to 100000$/],
 ])('counterpoint %s is rejected by its limit', async (line, text) => {
   folder.write('users.json', '[{"loop":"closed","users":1000000000}]');
-  const { code, err } = await counterpoint(splitArguments(line), place);
+  const { code, err } = await counterpoint(splitArguments(line), io);
   expect(code).toBe(2);
   expect(err.trimEnd()).toMatch(text);
 });
@@ -136,21 +136,21 @@ test.each([
 describe('a saved run file', () => {
   const file = (seed: number) =>
     runFileOf(run(twoPhaseCommit, { seed, trace: true, horizonMs: 1 }), 'hash');
-  const keep = (name: string, seed: number) => writeNewRunFile('kept', name, file(seed), place);
+  const saveRun = (name: string, seed: number) => writeNewRunFile('kept', name, file(seed), io);
 
   test('never overwrites another one, and is not saved twice', async () => {
-    expect(await keep('a b', 1)).toBe(join('kept', 'a-b-1.jsonl'));
-    expect(await keep('a b', 2)).toBe(join('kept', 'a-b-2.jsonl'));
-    expect(await keep('a b', 1)).toBe(join('kept', 'a-b-1.jsonl'));
+    expect(await saveRun('a b', 1)).toBe(join('kept', 'a-b-1.jsonl'));
+    expect(await saveRun('a b', 2)).toBe(join('kept', 'a-b-2.jsonl'));
+    expect(await saveRun('a b', 1)).toBe(join('kept', 'a-b-1.jsonl'));
   });
 
   test('gets a distinct file name in every writing system', async () => {
-    expect(await keep('订单 一致', 1)).toBe(join('kept', '订单-一致-1.jsonl'));
+    expect(await saveRun('订单 一致', 1)).toBe(join('kept', '订单-一致-1.jsonl'));
   });
 
   test('is rejected before any work if its folder cannot be created', async () => {
     const line = 'fuzz two-phase-commit --runs 1 --out f.json/deeper';
-    const { code, err } = await counterpoint(splitArguments(line), place);
+    const { code, err } = await counterpoint(splitArguments(line), io);
     expect({ code, err }).toEqual({
       code: 2,
       err: 'f.json/deeper cannot be created as a folder: f.json is a file\n',
@@ -159,7 +159,7 @@ describe('a saved run file', () => {
 });
 
 describe('the exit code of the process', () => {
-  const failing = (code: string): Error => Object.assign(new Error(code), { code });
+  const errorWithCode = (code: string): Error => Object.assign(new Error(code), { code });
   const guarded = () => {
     const handlers = new Map<string, (error: unknown) => void>();
     const streams = { stdout: new PassThrough(), stderr: new PassThrough() };
@@ -175,8 +175,8 @@ describe('the exit code of the process', () => {
 
   test('reflects the verdict, even if the reader closed the pipe', () => {
     const { fake, end } = guarded();
-    fake.stderr.emit('error', failing('EPIPE'));
-    fake.stdout.emit('error', failing('EPIPE'));
+    fake.stderr.emit('error', errorWithCode('EPIPE'));
+    fake.stdout.emit('error', errorWithCode('EPIPE'));
     end(3);
     expect(fake.exitCode).toBe(3);
   });
@@ -184,7 +184,7 @@ describe('the exit code of the process', () => {
   test.each(['before', 'after'])('is 2 when the result was lost %s the end', (moment) => {
     const { fake, end } = guarded();
     if (moment === 'after') end(0);
-    fake.stdout.emit('error', failing('ENOSPC'));
+    fake.stdout.emit('error', errorWithCode('ENOSPC'));
     if (moment === 'before') end(0);
     expect(fake.exitCode).toBe(2);
     expect(String(fake.stderr.read())).toBe(

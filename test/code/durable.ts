@@ -20,15 +20,15 @@ import { functionHost } from '../../src/code/functions/host.ts';
 import { resolveSamples } from '../../src/code/samples.ts';
 import { temporalHost } from '../../src/code/temporal/host.ts';
 
-export const resolved = (samples: WorkflowSamples) =>
+export const resolveWorkflowSamples = (samples: WorkflowSamples) =>
   resolveSamples(samples, ['maxFailures', 'maxEvents', 'maxConcurrency', 'cancellation']);
 
-export async function analysed(
+export async function analyseWorkflow(
   host: Host,
   name: string,
   input: WorkflowSamples = {},
 ): Promise<Analysis> {
-  const samples = await resolved(input);
+  const samples = await resolveWorkflowSamples(input);
   return analyse(durableProgram(host, name, samples), samples);
 }
 
@@ -74,7 +74,7 @@ export async function deploymentOf(
   next: string,
   input: WorkflowSamples = {},
 ) {
-  const samples = await resolved(input);
+  const samples = await resolveWorkflowSamples(input);
   const programOf = (name: string) => {
     const key = `${file}#${name}`;
     if (!versions.has(key)) {

@@ -22,13 +22,14 @@ interface Behaviour {
 }
 
 /** Undefined if the machine fails, or arms too many timers to wait for. */
-function inAnActor(machine: AnyStateMachine, types: readonly string[]): Behaviour | undefined {
+function runInActor(machine: AnyStateMachine, types: readonly string[]): Behaviour | undefined {
   const clock = new SimulatedClock();
-  const arm = clock.setTimeout.bind(clock);
-  let armed = 0;
+  const originalSetTimeout = clock.setTimeout.bind(clock);
+  let timerCount = 0;
   // XState warns of timers that outlive their actor.
   const isRunning = (): boolean => actor.getSnapshot().status === 'active';
-  clock.setTimeout = (fire, ms) => (++armed > 300 ? 0 : arm(() => isRunning() && fire(), ms));
+  clock.setTimeout = (fire, ms) =>
+    ++timerCount > 300 ? 0 : originalSetTimeout(() => isRunning() && fire(), ms);
   const actor = createActor(machine, { clock });
   const marks: [number, string, unknown][] = [];
   let hasFailed = false;
@@ -42,7 +43,7 @@ function inAnActor(machine: AnyStateMachine, types: readonly string[]): Behaviou
     clock.increment(latencyMs);
     const type = types[(clock.now() - latencyMs) / periodMs - 1];
     if (type !== undefined) actor.send({ type, from: 'sender' } as never);
-    if (hasFailed || armed > 300) return undefined;
+    if (hasFailed || timerCount > 300) return undefined;
     if (!isRunning()) break;
   }
   const { status, value, context } = actor.getSnapshot();
@@ -50,9 +51,9 @@ function inAnActor(machine: AnyStateMachine, types: readonly string[]): Behaviou
 }
 
 function senderOf(types: readonly string[]): AnyStateMachine {
-  const states = types.map((type, place) => {
+  const states = types.map((type, index) => {
     const actions = emit(send('receiver', { type }) as never);
-    return [`s${place}`, { after: { [periodMs]: { target: `s${place + 1}`, actions } } }];
+    return [`s${index}`, { after: { [periodMs]: { target: `s${index + 1}`, actions } } }];
   });
   const last = [`s${types.length}`, {}];
   return createMachine({
@@ -61,7 +62,7 @@ function senderOf(types: readonly string[]): AnyStateMachine {
   } as never) as AnyStateMachine;
 }
 
-function inTheSimulator(machine: AnyStateMachine, types: readonly string[]): Behaviour {
+function runInSimulator(machine: AnyStateMachine, types: readonly string[]): Behaviour {
   const system = defineSystem({
     name: 'sender and receiver',
     nodes: () => ({
@@ -94,12 +95,12 @@ test('marks, their times and the final state match those of an XState actor that
       fc.array(fc.constantFrom(...eventTypes), { minLength: 5, maxLength: 20 }),
       (spec, types) => {
         const machine = machineOf(spec);
-        const expected = inAnActor(machine, types);
+        const expected = runInActor(machine, types);
         if (expected === undefined) {
           observed.failed++;
           return;
         }
-        const { marks, last } = inTheSimulator(machine, types);
+        const { marks, last } = runInSimulator(machine, types);
         expect(marks).toEqual(expected.marks);
         if (expected.last === undefined) observed.ended++;
         else expect(last).toEqual(expected.last);
@@ -124,7 +125,7 @@ test('a machine that fails in an actor fails here', () => {
       actor.start();
       const isFailed = actor.getSnapshot().status === 'error';
       if (isFailed) failed++;
-      const start = () => inTheSimulator(machine, []);
+      const start = () => runInSimulator(machine, []);
       if (isFailed) expect(start).toThrow(UserError);
     }),
     { seed: 8, numRuns: 60 },

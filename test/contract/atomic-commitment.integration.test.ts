@@ -20,7 +20,7 @@ import {
 import matrix from '../calibration/fault-matrix.json' with { type: 'json' };
 import { sampled, sized } from '../sizes.ts';
 
-const promised = [
+const guarantees = [
   'AC1 agreement',
   'AC2 finality',
   'AC3 commit validity',
@@ -29,13 +29,13 @@ const promised = [
   'durability',
 ];
 
-const named = commitProtocols.map((protocol) => [protocol.title, protocol] as const);
+const protocolCases = commitProtocols.map((protocol) => [protocol.title, protocol] as const);
 
-describe.each(named)('%s', (_, protocol) => {
+describe.each(protocolCases)('%s', (_, protocol) => {
   const { system, parameters = {}, claims, beyond, mayWait } = protocol;
 
   test('has the properties of atomic commitment', () => {
-    expect(system.properties.map(({ name }) => name)).toEqual(expect.arrayContaining(promised));
+    expect(system.properties.map(({ name }) => name)).toEqual(expect.arrayContaining(guarantees));
   });
 
   test.each([1, 2, 3, 4, 5])('without faults %i participants commit, unless one votes no', (n) => {
@@ -45,10 +45,10 @@ describe.each(named)('%s', (_, protocol) => {
         expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
         const decision = votes === 'yes' ? 'commit' : 'abort';
         expect(new Set(decisionsIn(result))).toEqual(new Set([decision]));
-        const { decided, votes: cast } = result.end.observed as Observed;
+        const { decided, votes: castVotes } = result.end.observed as Observed;
         for (let index = 1; index <= n; index++)
           // A participant that voted READ is not sent the decision.
-          if (cast[`p${index}`] !== 'read') expect(decided[`p${index}`]).toBe(decision);
+          if (castVotes[`p${index}`] !== 'read') expect(decided[`p${index}`]).toBe(decision);
       }
   });
 
@@ -56,10 +56,10 @@ describe.each(named)('%s', (_, protocol) => {
   test.each(sampled(claims, 2).map((claim) => [claim.says, claim] as const))(
     '%s',
     (_says, claim) => {
-      const { violated, maxStates, says, ...question } = claim;
+      const { violated, maxStates, says, ...checkOptions } = claim;
       const response = check(requested, {
-        ...question,
-        parameters: { ...parameters, ...question.parameters },
+        ...checkOptions,
+        parameters: { ...parameters, ...checkOptions.parameters },
         stopAtViolation: false,
         maxStates: maxStates ?? 1_000_000,
       });
@@ -76,8 +76,14 @@ describe.each(named)('%s', (_, protocol) => {
   });
 
   test('each scenario satisfies the guarantees, unless it is outside the fault model', () => {
-    for (const [scenario, { parameters: own }] of Object.entries(system.scenarios ?? {})) {
-      const result = run(system, { seed: 1, scenario, parameters: { ...parameters, ...own } });
+    for (const [scenario, { parameters: scenarioParameters }] of Object.entries(
+      system.scenarios ?? {},
+    )) {
+      const result = run(system, {
+        seed: 1,
+        scenario,
+        parameters: { ...parameters, ...scenarioParameters },
+      });
       const expected = beyond.includes(scenario) ? 'violated' : 'holds';
       expect([scenario, result.verdict]).toEqual([scenario, expected]);
     }
@@ -119,8 +125,8 @@ describe.each(named)('%s', (_, protocol) => {
           });
           // A lost request or vote leads to abort.
           const aborts = scenario === 'lost-messages' || mayAbort;
-          const legal = aborts ? [...outcomes, 'abort'] : outcomes;
-          expect(legal, `${scenario}, seed ${seed}`).toContain(faultOutcomeOf(result));
+          const allowedOutcomes = aborts ? [...outcomes, 'abort'] : outcomes;
+          expect(allowedOutcomes, `${scenario}, seed ${seed}`).toContain(faultOutcomeOf(result));
         }
     });
   });

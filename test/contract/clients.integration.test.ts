@@ -3,14 +3,14 @@ import { expect, test } from 'vitest';
 import { type AnySystem, check, constant, run } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
 
-interface Sent {
+interface SentMessage {
   readonly serial?: number;
   readonly request?: object;
   readonly command?: { readonly serial: number };
 }
 
 /** The id by which a server identifies a client's request; undefined for other messages. */
-const named: Readonly<Record<string, (message: Sent) => unknown>> = {
+const requestIdOf: Readonly<Record<string, (message: SentMessage) => unknown>> = {
   raft: ({ serial }) => serial,
   'raft-members': ({ serial }) => serial,
   'kv-raft': ({ serial }) => serial,
@@ -19,27 +19,30 @@ const named: Readonly<Record<string, (message: Sent) => unknown>> = {
   'primary-backup': ({ request }) => request && { ...request, operation: null },
 };
 
-test.each(Object.keys(named))('%s: a restarted client does not reuse request numbers', (name) => {
-  const { trace } = run(builtInSystem(name) as AnySystem, {
-    seed: 1,
-    workload: [{ loop: 'closed', processes: ['c1'], think: constant(50) }],
-    faults: [1000, 2000].map((atMs) => ({ fault: 'crash', node: 'c1', atMs, forMs: 50 })),
-    horizonMs: 4000,
-    trace: true,
-  });
-  const lives: Set<string>[] = [new Set()];
-  for (const { decision, effects } of trace) {
-    if (decision.type === 'restart') lives.push(new Set());
-    for (const effect of effects) {
-      if (effect.type !== 'send' || effect.envelope.from !== 'c1') continue;
-      const request = named[name]?.(effect.envelope.message as Sent);
-      if (request !== undefined) lives.at(-1)?.add(JSON.stringify(request));
+test.each(Object.keys(requestIdOf))(
+  '%s: a restarted client does not reuse request numbers',
+  (name) => {
+    const { trace } = run(builtInSystem(name) as AnySystem, {
+      seed: 1,
+      workload: [{ loop: 'closed', processes: ['c1'], think: constant(50) }],
+      faults: [1000, 2000].map((atMs) => ({ fault: 'crash', node: 'c1', atMs, forMs: 50 })),
+      horizonMs: 4000,
+      trace: true,
+    });
+    const incarnations: Set<string>[] = [new Set()];
+    for (const { decision, effects } of trace) {
+      if (decision.type === 'restart') incarnations.push(new Set());
+      for (const effect of effects) {
+        if (effect.type !== 'send' || effect.envelope.from !== 'c1') continue;
+        const request = requestIdOf[name]?.(effect.envelope.message as SentMessage);
+        if (request !== undefined) incarnations.at(-1)?.add(JSON.stringify(request));
+      }
     }
-  }
-  expect(lives.map(({ size }) => size > 0)).toEqual([true, true, true]);
-  const all = lives.flatMap((life) => [...life]);
-  expect(new Set(all).size).toBe(all.length);
-});
+    expect(incarnations.map(({ size }) => size > 0)).toEqual([true, true, true]);
+    const all = incarnations.flatMap((incarnation) => [...incarnation]);
+    expect(new Set(all).size).toBe(all.length);
+  },
+);
 
 test.each([
   ['kv-raft', { terms: 1 }],

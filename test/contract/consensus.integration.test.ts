@@ -62,10 +62,10 @@ describe.each(implementations)('$name', ({ system, parameters, deciders }) => {
   test('declares its recovery, its blocking conditions, and the faults that break it', () => {
     expect(system.settled).toBeDefined();
     expect(system.blocked).toBeDefined();
-    const breaks = Object.keys(system.scenarios ?? {}).filter(
+    const violatingScenarios = Object.keys(system.scenarios ?? {}).filter(
       (scenario) => run(system, { seed: 1, scenario }).verdict === 'violated',
     );
-    expect(breaks).toEqual(['storage-loss']);
+    expect(violatingScenarios).toEqual(['storage-loss']);
   });
 
   test('without faults all decide one value, and each once', () => {
@@ -135,7 +135,7 @@ describe('the contract suite detects a broken implementation', () => {
       (observed, item) => (consensusObserver as Observer<ObservedConsensus>).on(observed, item),
       consensusObserver.initial,
     );
-  const broken = (observed: ObservedConsensus): readonly string[] =>
+  const violatedIn = (observed: ObservedConsensus): readonly string[] =>
     contract.filter((item) => !item.holds({ observed } as never)).map(({ name }) => name);
   const proposed = mark('proposed', 'a', 1);
 
@@ -163,7 +163,7 @@ describe('the contract suite detects a broken implementation', () => {
       [],
     ],
   ] as const)('%s', (_, marks, expected) => {
-    expect(broken(seen(...marks))).toEqual(expected);
+    expect(violatedIn(seen(...marks))).toEqual(expected);
   });
 
   test('a protocol whose learners decide what is not chosen', () => {

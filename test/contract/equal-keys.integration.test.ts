@@ -37,22 +37,24 @@ type Spec = typeof machineSpec extends fc.Arbitrary<infer T> ? T : never;
 
 /** Two regions, which A and B switch, and what happens in both at once after GO. */
 function machineOf({ eventless, history }: Spec): AnyStateMachine {
-  const always = (place: number) => {
-    const spec = eventless[place];
+  const always = (index: number) => {
+    const spec = eventless[index];
     if (spec === undefined) return {};
     const { target, says, reenter } = spec;
-    const say = assign(({ context }: { context: Context }) => ({ log: `${context.log}${place}` }));
+    const logEntry = assign(({ context }: { context: Context }) => ({
+      log: `${context.log}${index}`,
+    }));
     // Each transition is taken at most once per step, so that the step terminates.
     const guard = ({ context: { go, log } }: { context: Context }) =>
-      go && !log.includes(`${place}`) && log.length < 6;
+      go && !log.includes(`${index}`) && log.length < 6;
     const result = assign(({ context: { log } }: { context: Context }) => ({ log: `${log}.` }));
     return {
-      always: { guard, ...(target && { target, reenter }), actions: says ? say : [result] },
+      always: { guard, ...(target && { target, reenter }), actions: says ? logEntry : [result] },
     };
   };
-  const state = (id: string, place: number, other: string, event: string) => ({
+  const state = (id: string, index: number, other: string, event: string) => ({
     id,
-    ...always(place),
+    ...always(index),
     on: { [event]: `#${other}` },
   });
   return createMachine({
@@ -89,48 +91,48 @@ function machineOf({ eventless, history }: Spec): AnyStateMachine {
 const keyOf = (state: ProcessState): string =>
   nodeKey({ up: true, running: [{ address: 'p', state }], operations: [], disk: emptyDisk });
 
-const entered = ({ snapshot }: ProcessState): string =>
+const activeStates = ({ snapshot }: ProcessState): string =>
   (snapshot._nodes as readonly AnyStateNode[]).map(({ id }) => id).join();
 
 test('two states with the same key behave alike for every event', () => {
-  let [merged, apart] = [0, 0];
+  let [merged, distinguished] = [0, 0];
   fc.assert(
     fc.property(machineSpec, (spec) => {
       const stepper = createStepper(defineProcess({ machine: machineOf(spec) }), 'p');
-      const futures = new Map<string, string>();
-      const known = new Set<string>();
+      const successorsByKey = new Map<string, string>();
+      const visited = new Set<string>();
       const queue = [stepper.start(undefined).state];
       for (
         let state = queue.shift();
-        state !== undefined && known.size < 40;
+        state !== undefined && visited.size < 40;
         state = queue.shift()
       ) {
         const key = keyOf(state);
-        const exact = `${key} ${entered(state)}`;
-        if (known.has(exact)) continue;
-        known.add(exact);
+        const exact = `${key} ${activeStates(state)}`;
+        if (visited.has(exact)) continue;
+        visited.add(exact);
         const before = state;
         const next = events.map((type) => stepper.step(before, { type }).state);
-        const future = next.map(keyOf).join('\n');
-        const other = futures.get(key);
+        const successorKeys = next.map(keyOf).join('\n');
+        const other = successorsByKey.get(key);
         if (other !== undefined) {
           merged++;
-          expect(future).toBe(other);
+          expect(successorKeys).toBe(other);
         }
-        futures.set(key, future);
+        successorsByKey.set(key, successorKeys);
         queue.push(...next);
       }
-      if (/<[ab]\d/.test([...futures.keys()].join())) apart++;
+      if (/<[ab]\d/.test([...successorsByKey.keys()].join())) distinguished++;
     }),
     { seed: 7, numRuns: 150 },
   );
   // Entry orders share a key exactly if no step can distinguish them.
   expect(merged).toBeGreaterThan(100);
-  expect(apart).toBeGreaterThan(20);
+  expect(distinguished).toBeGreaterThan(20);
 });
 
 test('a check visits both orders in which two regions may become ready', () => {
-  const say = (text: string) =>
+  const logEntry = (text: string) =>
     assign(({ context }: { context: Context }) => ({ log: context.log + text }));
   const region = (text: string, event: string) => ({
     initial: 'idle',
@@ -140,7 +142,7 @@ test('a check visits both orders in which two regions may become ready', () => {
         always: {
           guard: ({ context }: { context: Context }) => context.go,
           target: 'done',
-          actions: say(text),
+          actions: logEntry(text),
         },
       },
       done: {},

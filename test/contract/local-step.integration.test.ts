@@ -26,14 +26,14 @@ interface ReferenceTimer {
 }
 
 /** A model of XState's scheduler: the pending events, and the ids by which `cancel` finds them. */
-interface Scheduled {
+interface SchedulerState {
   readonly waiting: readonly ReferenceTimer[];
-  readonly known: ReadonlyMap<string, ReferenceTimer>;
+  readonly byId: ReadonlyMap<string, ReferenceTimer>;
 }
 
 interface Reference {
   readonly snapshot: AnyMachineSnapshot;
-  readonly timers: Scheduled;
+  readonly timers: SchedulerState;
   readonly effects: readonly unknown[];
   readonly armed: readonly ReferenceTimer[];
   readonly cancelled: number;
@@ -45,14 +45,14 @@ interface Action {
 }
 
 /** The result of the documented functions: effects in order, and timers armed and cancelled. */
-function interpreted(
+function interpretActions(
   [snapshot, actions]: [AnyMachineSnapshot, readonly Action[]],
-  before: Scheduled,
+  before: SchedulerState,
 ): Reference {
   // XState stores an error that is thrown during startup in the snapshot.
   if (snapshot.status === 'error') throw snapshot.error;
   let waiting = before.waiting;
-  const known = new Map(before.known);
+  const byId = new Map(before.byId);
   const effects: unknown[] = [];
   let cancelled = 0;
   for (const { type, params } of actions) {
@@ -62,12 +62,12 @@ function interpreted(
       if (delay === undefined) continue;
       const timer = { event, ms: delay, id };
       waiting = [...waiting, timer];
-      if (id !== undefined) known.set(id, timer);
+      if (id !== undefined) byId.set(id, timer);
     } else if (type === 'xstate.cancel') {
       const { sendId } = params as { sendId: string };
-      const timer = known.get(sendId);
+      const timer = byId.get(sendId);
       if (timer === undefined) continue;
-      known.delete(sendId);
+      byId.delete(sendId);
       waiting = waiting.filter((item) => item !== timer);
       cancelled++;
     } else throw new Error(`the reference met ${type}`);
@@ -77,11 +77,11 @@ function interpreted(
     waiting = [];
   }
   const armed = waiting.filter((timer) => !before.waiting.includes(timer));
-  return { snapshot, timers: { waiting, known }, effects, armed, cancelled };
+  return { snapshot, timers: { waiting, byId }, effects, armed, cancelled };
 }
 
 /** The comparable parts of a step, as plain data. */
-function described(snapshot: AnyMachineSnapshot): unknown {
+function describeSnapshot(snapshot: AnyMachineSnapshot): unknown {
   const { value, context, status, output, historyValue, _nodes: nodes } = snapshot;
   const history = Object.entries(historyValue).map(([id, nodes]) => [
     id,
@@ -93,7 +93,7 @@ function described(snapshot: AnyMachineSnapshot): unknown {
 }
 
 function expectSame(step: LocalStep, reference: Reference): void {
-  deepStrictEqual(described(step.state.snapshot), described(reference.snapshot));
+  deepStrictEqual(describeSnapshot(step.state.snapshot), describeSnapshot(reference.snapshot));
   deepStrictEqual(step.effects, reference.effects);
   const actual = (timers: readonly Timer[]): readonly unknown[] =>
     timers.map(({ event, distribution, raisedAs }) => ({
@@ -109,13 +109,13 @@ function expectSame(step: LocalStep, reference: Reference): void {
 }
 
 /** Either both throw or neither does, and our message includes XState's. */
-function both(
+function runBoth(
   actual: () => LocalStep,
-  theirs: () => Reference,
+  referenceStep: () => Reference,
 ): { readonly step: LocalStep; readonly reference: Reference } | undefined {
   let reference: Reference;
   try {
-    reference = theirs();
+    reference = referenceStep();
   } catch (error) {
     expect(actual).toThrow((error as Error).message.slice(0, 40));
     seen.errors++;
@@ -142,16 +142,16 @@ const seen = {
 
 function walk(machine: AnyStateMachine, choices: readonly number[]): void {
   const stepper = createStepper(defineProcess({ machine }), 'p');
-  const none: Scheduled = { waiting: [], known: new Map() };
+  const noTimers: SchedulerState = { waiting: [], byId: new Map() };
   /** The reference's timers, under the names that our step gives them. */
-  const named = new Map<string, ReferenceTimer>();
+  const timersByName = new Map<string, ReferenceTimer>();
   const name = ({ armed }: LocalStep, reference: Reference): void => {
-    for (const [place, { id }] of armed.entries())
-      named.set(id, reference.armed[place] as ReferenceTimer);
+    for (const [index, { id }] of armed.entries())
+      timersByName.set(id, reference.armed[index] as ReferenceTimer);
   };
-  const first = both(
+  const first = runBoth(
     () => stepper.start(undefined),
-    () => interpreted(initialTransition(machine) as never, none),
+    () => interpretActions(initialTransition(machine) as never, noTimers),
   );
   if (first === undefined) return;
   let { step, reference } = first;
@@ -168,19 +168,19 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
     const timer = choice % 3 === 0 ? timers[choice % timers.length] : undefined;
     const event = timer?.event ?? { type: eventTypes[choice % eventTypes.length] ?? 'A' };
     let armed = reference.timers;
-    const fired = timer === undefined ? undefined : named.get(timer.id);
+    const fired = timer === undefined ? undefined : timersByName.get(timer.id);
     if (fired !== undefined) {
-      const known = new Map(armed.known);
-      known.delete(fired.id ?? '');
-      armed = { waiting: armed.waiting.filter((item) => item !== fired), known };
+      const byId = new Map(armed.byId);
+      byId.delete(fired.id ?? '');
+      armed = { waiting: armed.waiting.filter((item) => item !== fired), byId };
     }
     const { snapshot } = reference;
-    const next = both(
+    const next = runBoth(
       () =>
         timer === undefined
           ? stepper.step(before, event)
           : stepper.fire(before, timer, timer.event),
-      () => interpreted(transition(machine, snapshot, event) as never, armed),
+      () => interpretActions(transition(machine, snapshot, event) as never, armed),
     );
     if (next === undefined) continue;
     // A guard that enqueueActions checks may count as a transition for `can`, so only one implication holds.

@@ -199,11 +199,11 @@ function configOf(
   number: () => string,
 ): (targets: readonly string[]) => unknown {
   const id = number();
-  const kind = legalKind(spec, parent);
+  const kind = validKind(spec, parent);
   const children = kind === 'compound' || kind === 'parallel' ? spec.children : [];
   // A compound state's first child is its initial state, so it is never a history state.
   const created = children.map((child, index) =>
-    configOf(index === 0 ? { ...child, kind: plain(child.kind) } : child, kind, number),
+    configOf(index === 0 ? { ...child, kind: ordinaryKind(child.kind) } : child, kind, number),
   );
   return (targets) => {
     if (kind === 'shallow' || kind === 'deep') return { id, type: 'history', history: kind };
@@ -249,10 +249,10 @@ function configOf(
 }
 
 /** Final and history states are valid only inside a compound state. */
-function legalKind({ kind }: NodeSpec, parent: Kind | undefined): Kind {
-  return parent === 'compound' || parent === undefined ? kind : plain(kind);
+function validKind({ kind }: NodeSpec, parent: Kind | undefined): Kind {
+  return parent === 'compound' || parent === undefined ? kind : ordinaryKind(kind);
 }
 
-function plain(kind: Kind): Kind {
+function ordinaryKind(kind: Kind): Kind {
   return kind === 'final' || kind === 'shallow' || kind === 'deep' ? 'atomic' : kind;
 }

@@ -55,14 +55,14 @@ const machineSpec = fc.array(fc.array(stateSpec, { minLength: 2, maxLength: 2 })
 type Spec = typeof machineSpec extends fc.Arbitrary<infer T> ? T : never;
 
 /** After this many marks, a machine ignores further events and becomes idle. */
-function machineOf(regions: Spec, notes: number): AnyStateMachine {
-  const guard = ({ context: { log } }: { context: Context }) => log.length < notes;
+function machineOf(regions: Spec, maxMarks: number): AnyStateMachine {
+  const guard = ({ context: { log } }: { context: Context }) => log.length < maxMarks;
   const states = regions.map((region, r) => {
     const named = region.map(({ entry, exit, moves, forbidsX, waits }, s) => {
-      const moved = (place: number) => {
-        const { to, actions } = moves[place] as (typeof moves)[number];
+      const transitionAt = (index: number) => {
+        const { to, actions } = moves[index] as (typeof moves)[number];
         const target = to === 'nowhere' ? {} : { target: `s${to === 'other' ? 1 - s : s}` };
-        const note = `${'xya'[place]}${r}${s}`;
+        const note = `${'xya'[index]}${r}${s}`;
         return {
           guard,
           ...target,
@@ -74,14 +74,14 @@ function machineOf(regions: Spec, notes: number): AnyStateMachine {
           ],
         };
       };
-      const does = (actions: readonly number[]) => actions.map((action) => timing[action]);
+      const actionsAt = (actions: readonly number[]) => actions.map((action) => timing[action]);
       return [
         `s${s}`,
         {
-          entry: does(entry),
-          exit: does(exit),
-          on: { X: forbidsX ? {} : moved(0), Y: moved(1) },
-          after: { [waits]: moved(2) },
+          entry: actionsAt(entry),
+          exit: actionsAt(exit),
+          on: { X: forbidsX ? {} : transitionAt(0), Y: transitionAt(1) },
+          after: { [waits]: transitionAt(2) },
         },
       ];
     });
@@ -102,9 +102,9 @@ interface Behaviour {
   readonly context: unknown;
 }
 
-const until = 150;
+const horizonMs = 150;
 
-function underXState(machine: AnyStateMachine): Behaviour {
+function runInXState(machine: AnyStateMachine): Behaviour {
   const clock = new SimulatedClock();
   const actor = createActor(machine, { clock });
   const marks: [number, string][] = [];
@@ -112,13 +112,13 @@ function underXState(machine: AnyStateMachine): Behaviour {
     marks.push([clock.now(), (event as unknown as { name: string }).name]);
   });
   actor.start();
-  for (let ms = 0; ms < until; ms++) clock.increment(1);
+  for (let ms = 0; ms < horizonMs; ms++) clock.increment(1);
   const { value, context } = actor.getSnapshot();
   return { marks, value, context };
 }
 
 /** Runs the machine with the local stepper and a minimal driver, which only tracks when each timer is due. */
-function byLocalSteps(machine: AnyStateMachine): Behaviour {
+function runWithStepper(machine: AnyStateMachine): Behaviour {
   const stepper = createStepper(defineProcess({ machine }), 'p');
   const due = new Map<string, number>();
   const marks: [number, string][] = [];
@@ -133,7 +133,7 @@ function byLocalSteps(machine: AnyStateMachine): Behaviour {
     expect([...due.keys()].sort()).toEqual(state.timers.map(({ id }) => id).sort());
     const [next] = [...due].sort(([, one], [, other]) => one - other);
     const timer = state.timers.find(({ id }) => id === next?.[0]);
-    if (next === undefined || timer === undefined || next[1] > until) {
+    if (next === undefined || timer === undefined || next[1] > horizonMs) {
       const { value, context } = state.snapshot;
       return { marks, value, context };
     }
@@ -155,12 +155,8 @@ const systemOf = (machine: AnyStateMachine, end?: string) =>
     ],
   });
 
-function inTheSimulator(machine: AnyStateMachine): Behaviour {
-  const {
-    start = [],
-    trace,
-    end,
-  } = run(systemOf(machine), { seed: 1, trace: true, horizonMs: until });
+function runInSimulator(machine: AnyStateMachine): Behaviour {
+  const { start = [], trace, end } = run(systemOf(machine), { seed: 1, trace: true, horizonMs });
   const marks = [{ atUs: 0, effects: start }, ...trace].flatMap(({ atUs = 0, effects }) =>
     effects.flatMap((effect) =>
       effect.type === 'mark' ? [[atUs / 1000, effect.name] as const] : [],
@@ -171,25 +167,25 @@ function inTheSimulator(machine: AnyStateMachine): Behaviour {
 }
 
 test('marks, their times and the final state match those of an XState actor', () => {
-  let doubled = 0;
+  let busyRuns = 0;
   fc.assert(
     fc.property(machineSpec, (spec) => {
       const machine = machineOf(spec, 12);
-      const reference = underXState(machine);
-      expect(byLocalSteps(machine)).toEqual(reference);
-      expect(inTheSimulator(machine)).toEqual(reference);
-      if (reference.marks.length > 6) doubled++;
+      const reference = runInXState(machine);
+      expect(runWithStepper(machine)).toEqual(reference);
+      expect(runInSimulator(machine)).toEqual(reference);
+      if (reference.marks.length > 6) busyRuns++;
     }),
     { seed: 3, numRuns: 150 },
   );
-  expect(doubled).toBeGreaterThan(50);
+  expect(busyRuns).toBeGreaterThan(50);
 });
 
 test("the checker's executions include what an XState actor does", () => {
   fc.assert(
     fc.property(machineSpec, (spec) => {
       const machine = machineOf(spec, 3);
-      const { log } = underXState(machine).context as Context;
+      const { log } = runInXState(machine).context as Context;
       const { verdict } = check(systemOf(machine, log), { scope: { crashes: 0 }, maxStates: 5000 });
       expect(verdict).toBe('violated');
     }),

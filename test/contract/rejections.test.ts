@@ -34,7 +34,7 @@ import {
 } from '../../src/model/index.ts';
 
 /** Instantiates a system of this one process, starts it, and sends it GO. */
-function go(process: Process): void {
+function startAndSend(process: Process): void {
   const system = defineSystem({
     name: 'refused',
     nodes: () => ({ p: { ...process, choices: [{ event: { type: 'GO' } }] } as Process }),
@@ -44,7 +44,7 @@ function go(process: Process): void {
   apply(instance, state, { type: 'choose', process: 'p', event: { type: 'GO' } });
 }
 
-function sentenceOf(action: () => void): string {
+function errorMessageOf(action: () => void): string {
   try {
     action();
   } catch (error) {
@@ -55,20 +55,23 @@ function sentenceOf(action: () => void): string {
 }
 
 /** A machine that does the action on GO, in a state called `ready`. */
-function acting(action: unknown, more: object = {}): AnyStateMachine {
+function machineWithAction(action: unknown, overrides: object = {}): AnyStateMachine {
   return createMachine({
     id: 'naughty',
     context: { n: 0 },
     initial: 'ready',
     states: { ready: { on: { GO: { actions: action } } } },
-    ...more,
+    ...overrides,
   } as never) as AnyStateMachine;
 }
 
 const child = createMachine({ id: 'child' });
 
-const atDefinition: Readonly<Record<string, readonly [AnyStateMachine, RegExp]>> = {
-  'a plain function as an action': [acting(() => {}), /a plain function is used.*assign.*emit/],
+const definitionErrors: Readonly<Record<string, readonly [AnyStateMachine, RegExp]>> = {
+  'a plain function as an action': [
+    machineWithAction(() => {}),
+    /a plain function is used.*assign.*emit/,
+  ],
   'a named plain function': [
     setup({ actions: { shout: () => {} } }).createMachine({
       id: 'naughty',
@@ -104,15 +107,15 @@ const atDefinition: Readonly<Record<string, readonly [AnyStateMachine, RegExp]>>
     /invoke starts an actor.*family/,
   ],
   'an async assign': [
-    acting(assign((async () => ({ n: 1 })) as never)),
+    machineWithAction(assign((async () => ({ n: 1 })) as never)),
     /assign is async.*service/,
   ],
   'an async assign of one field': [
-    acting(assign({ n: (async () => 1) as never })),
+    machineWithAction(assign({ n: (async () => 1) as never })),
     /the assign of n is async.*service/,
   ],
   'an assign that returns nothing': [
-    acting(
+    machineWithAction(
       assign((({ context }: { context: { n: number } }) => {
         context.n + 1;
       }) as never),
@@ -120,7 +123,7 @@ const atDefinition: Readonly<Record<string, readonly [AnyStateMachine, RegExp]>>
     /the assign returns nothing.*return/,
   ],
   'an emit that returns nothing': [
-    acting(
+    machineWithAction(
       emit((() => {
         send('p', { type: 'X' });
       }) as never),
@@ -128,29 +131,31 @@ const atDefinition: Readonly<Record<string, readonly [AnyStateMachine, RegExp]>>
     /the emit returns nothing.*return/,
   ],
   'an async guard': [
-    acting([], { states: { ready: { on: { GO: { guard: async () => true } } } } }),
+    machineWithAction([], { states: { ready: { on: { GO: { guard: async () => true } } } } }),
     /a guard is async.*service/,
   ],
   'an async guard within another': [
-    acting([], { states: { ready: { on: { GO: { guard: not((async () => true) as never) } } } } }),
+    machineWithAction([], {
+      states: { ready: { on: { GO: { guard: not((async () => true) as never) } } } },
+    }),
     /a guard is async.*service/,
   ],
   'a misspelt field of a transition': [
-    acting([], { states: { ready: { on: { GO: { gaurd: () => true } } } } }),
+    machineWithAction([], { states: { ready: { on: { GO: { gaurd: () => true } } } } }),
     /a transition has no field "gaurd"; did you mean "guard"\?/,
   ],
   'a misspelt field of a state': [
-    acting([], { states: { ready: { entri: assign({}) } } }),
+    machineWithAction([], { states: { ready: { entri: assign({}) } } }),
     /a state has no field "entri"; did you mean "entry"\?/,
   ],
   'stateIn of a state that does not exist': [
-    acting([], { states: { ready: { on: { GO: { guard: stateIn('redy') } } } } }),
+    machineWithAction([], { states: { ready: { on: { GO: { guard: stateIn('redy') } } } } }),
     /"redy", which is not a state of the machine; did you mean "ready"\?/,
   ],
-  sendTo: [acting(sendTo('other', { type: 'X' })), /sendTo.*emit\(send/],
-  spawnChild: [acting(spawnChild(child)), /spawnChild.*family/],
-  stopChild: [acting(stopChild('x')), /stopChild.*emit\(stop/],
-  log: [acting(log('hello')), /log.*emit\(mark/],
+  sendTo: [machineWithAction(sendTo('other', { type: 'X' })), /sendTo.*emit\(send/],
+  spawnChild: [machineWithAction(spawnChild(child)), /spawnChild.*family/],
+  stopChild: [machineWithAction(stopChild('x')), /stopChild.*emit\(stop/],
+  log: [machineWithAction(log('hello')), /log.*emit\(mark/],
   'an action that does not exist': [
     createMachine(
       {
@@ -182,29 +187,29 @@ const atDefinition: Readonly<Record<string, readonly [AnyStateMachine, RegExp]>>
     /the delay "patience" has no duration; give it in setup/,
   ],
   'a raise whose delay has no duration': [
-    acting(raise({ type: 'X' }, { delay: 'patience' as never })),
+    machineWithAction(raise({ type: 'X' }, { delay: 'patience' as never })),
     /the delay "patience" has no duration; give it in setup/,
   ],
   'a raise that computes its delay in place': [
-    acting(raise({ type: 'X' }, { delay: () => undefined as never })),
+    machineWithAction(raise({ type: 'X' }, { delay: () => undefined as never })),
     /raise has an inline delay function; give the delay a name/,
   ],
 };
 
-for (const [subject, [machine, way]] of Object.entries(atDefinition))
+for (const [subject, [machine, pattern]] of Object.entries(definitionErrors))
   test(`${subject} is rejected when the system is instantiated`, () => {
-    const sentence = sentenceOf(() => go(defineProcess({ machine })));
-    expect(sentence).toMatch(way);
+    const sentence = errorMessageOf(() => startAndSend(defineProcess({ machine })));
+    expect(sentence).toMatch(pattern);
     expect(sentence).toMatch(/^machine "naughty", state "ready": /);
   });
 
-const computed = (context: () => unknown): AnyStateMachine =>
-  acting(assign({ n: () => context() as number }));
-const guarded = (guard: () => unknown): AnyStateMachine =>
-  acting([], {
+const withAssigned = (context: () => unknown): AnyStateMachine =>
+  machineWithAction(assign({ n: () => context() as number }));
+const withGuard = (guard: () => unknown): AnyStateMachine =>
+  machineWithAction([], {
     states: { ready: { on: { GO: { guard: () => guard() === 1, target: 'ready' } } } },
   });
-const delayed = (ms: unknown): Process =>
+const withDelay = (ms: unknown): Process =>
   defineProcess({
     machine: setup({ delays: { patience: () => ms as number } }).createMachine({
       id: 'naughty',
@@ -213,16 +218,16 @@ const delayed = (ms: unknown): Process =>
     }),
   });
 const spawning = (): AnyStateMachine =>
-  acting(assign({ n: ({ spawn }) => spawn(child as never) as never }));
+  machineWithAction(assign({ n: ({ spawn }) => spawn(child as never) as never }));
 
 /** External state that no machine may access. */
-const outside = { count: 0 };
+const externalState = { count: 0 };
 
-const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
+const stepErrors: Readonly<Record<string, readonly [Process, RegExp]>> = {
   'spawn in assign': [defineProcess({ machine: spawning() }), /spawned an actor; declare a family/],
   'self.send in assign': [
     defineProcess({
-      machine: acting(
+      machine: machineWithAction(
         assign(({ self }) => {
           self.send({ type: 'X' });
           return {};
@@ -232,86 +237,88 @@ const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
     /used `self`; emit\(send/,
   ],
   'a plain function that is enqueued': [
-    defineProcess({ machine: acting(enqueueActions(({ enqueue }) => enqueue(() => {}))) }),
+    defineProcess({
+      machine: machineWithAction(enqueueActions(({ enqueue }) => enqueue(() => {}))),
+    }),
     /plain function.*use assign\(...\) or emit/,
   ],
   'an unknown action that is enqueued': [
     defineProcess({
-      machine: acting(enqueueActions(({ enqueue }) => enqueue('nobody' as never))),
+      machine: machineWithAction(enqueueActions(({ enqueue }) => enqueue('nobody' as never))),
     }),
     /"nobody"/,
   ],
   'sendTo that is enqueued': [
     defineProcess({
-      machine: acting(
+      machine: machineWithAction(
         enqueueActions(({ enqueue }) => enqueue.sendTo(({ self }) => self, { type: 'X' })),
       ),
     }),
     /sendTo.*emit/,
   ],
-  'a delay that is NaN': [delayed(Number.NaN), /"patience".*NaN.*zero or more/],
-  'a delay below zero': [delayed(-1), /"patience".*-1.*zero or more/],
-  'a delay that is undefined': [delayed(undefined), /"patience".*undefined.*zero or more/],
+  'a delay that is NaN': [withDelay(Number.NaN), /"patience".*NaN.*zero or more/],
+  'a delay below zero': [withDelay(-1), /"patience".*-1.*zero or more/],
+  'a delay that is undefined': [withDelay(undefined), /"patience".*undefined.*zero or more/],
   'a raise with a delay below zero': [
-    defineProcess({ machine: acting(raise({ type: 'X' }, { delay: -1 })) }),
+    defineProcess({ machine: machineWithAction(raise({ type: 'X' }, { delay: -1 })) }),
     /the delay of X.*-1.*zero or more/,
   ],
   'Date.now() in an assign': [
-    defineProcess({ machine: computed(() => Date.now()) }),
+    defineProcess({ machine: withAssigned(() => Date.now()) }),
     /clock.*event\.now/,
   ],
   'new Date() in a guard': [
-    defineProcess({ machine: guarded(() => new Date()) }),
+    defineProcess({ machine: withGuard(() => new Date()) }),
     /clock.*event\.now/,
   ],
-  'Date() in an assign': [defineProcess({ machine: computed(() => Date()) }), /clock/],
+  'Date() in an assign': [defineProcess({ machine: withAssigned(() => Date()) }), /clock/],
   'Math.random() in a guard': [
-    defineProcess({ machine: guarded(() => Math.random()) }),
+    defineProcess({ machine: withGuard(() => Math.random()) }),
     /Math\.random\(\); declare the alternatives as choices/,
   ],
   'Math.random() in an assign': [
-    defineProcess({ machine: computed(() => Math.random()) }),
+    defineProcess({ machine: withAssigned(() => Math.random()) }),
     /Math\.random\(\); declare the alternatives as choices/,
   ],
   'crypto.randomUUID()': [
-    defineProcess({ machine: computed(() => crypto.randomUUID()) }),
+    defineProcess({ machine: withAssigned(() => crypto.randomUUID()) }),
     /crypto\.randomUUID\(\); an idempotency key .* from the input, or from the name of the process and a counter/,
   ],
   'crypto.getRandomValues()': [
-    defineProcess({ machine: computed(() => crypto.getRandomValues(new Uint8Array(1))[0]) }),
+    defineProcess({ machine: withAssigned(() => crypto.getRandomValues(new Uint8Array(1))[0]) }),
     /crypto\.getRandomValues\(\); .*choices/,
   ],
   'performance.now()': [
-    defineProcess({ machine: computed(() => performance.now()) }),
+    defineProcess({ machine: withAssigned(() => performance.now()) }),
     /performance\.now\(\); .*event\.now/,
   ],
   'process.hrtime()': [
-    defineProcess({ machine: computed(() => process.hrtime()) }),
+    defineProcess({ machine: withAssigned(() => process.hrtime()) }),
     /process\.hrtime\(\)/,
   ],
   'process.hrtime.bigint()': [
-    defineProcess({ machine: computed(() => Number(process.hrtime.bigint())) }),
+    defineProcess({ machine: withAssigned(() => Number(process.hrtime.bigint())) }),
     /process\.hrtime\(\)/,
   ],
   'process.env': [
-    defineProcess({ machine: computed(() => process.env.REGION) }),
+    defineProcess({ machine: withAssigned(() => process.env.REGION) }),
     /process\.env\.REGION; .*parameter/,
   ],
   'a timer': [
-    defineProcess({ machine: computed(() => setInterval(() => {}, 1)) }),
+    defineProcess({ machine: withAssigned(() => setInterval(() => {}, 1)) }),
     /setInterval\(\); use a delayed transition/,
   ],
   'randomUUID imported from node:crypto': [
-    defineProcess({ machine: computed(() => randomUUID()) }),
+    defineProcess({ machine: withAssigned(() => randomUUID()) }),
     /the same step gives two results \(context\.n is .*, then .*outside the machine/,
   ],
   'a variable outside the machine that counts': [
-    defineProcess({ machine: computed(() => ++outside.count) }),
+    defineProcess({ machine: withAssigned(() => ++externalState.count) }),
     /two results \(context\.n is \d+, then \d+\).*keep a counter in the context/,
   ],
   'a context changed in place': [
     defineProcess({
-      machine: acting(
+      machine: machineWithAction(
         assign(({ context }: { context: { n: number } }) => {
           context.n += 1;
           return context;
@@ -321,34 +328,40 @@ const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
     /mutates its context or event \(context\.n is 0, then 1\).*assign/,
   ],
   'a message that is a text': [
-    defineProcess({ machine: acting(emit(send('p', 'CHARGE' as never) as never)) }),
+    defineProcess({ machine: machineWithAction(emit(send('p', 'CHARGE' as never) as never)) }),
     /sends "CHARGE" to "p"; a message is an object with a type: send\('p', \{ type: 'CHARGE' \}\)/,
   ],
   'a message without a type': [
-    defineProcess({ machine: acting(emit(send('p', { tpe: 'CHARGE' } as never) as never)) }),
+    defineProcess({
+      machine: machineWithAction(emit(send('p', { tpe: 'CHARGE' } as never) as never)),
+    }),
     /sends \{"tpe":"CHARGE"\}.*an object with a type/,
   ],
   'a message that is emitted without send': [
-    defineProcess({ machine: acting(emit({ type: 'CHARGE' })) }),
+    defineProcess({ machine: machineWithAction(emit({ type: 'CHARGE' })) }),
     /emits \{"type":"CHARGE"\}, which is not an effect; to send a message, emit\(send/,
   ],
   'an effect with an unknown field': [
-    defineProcess({ machine: acting(emit({ type: 'mark', name: 'paid', date: 1 } as never)) }),
+    defineProcess({
+      machine: machineWithAction(emit({ type: 'mark', name: 'paid', date: 1 } as never)),
+    }),
     /a mark with the unknown field "date".*did you mean "data"/,
   ],
   'a write that does not say whether it is forced': [
-    defineProcess({ machine: acting(emit(write('paid', undefined as never) as never)) }),
+    defineProcess({ machine: machineWithAction(emit(write('paid', undefined as never) as never)) }),
     /writes the record .* with the durability undefined; write\(record, 'forced'\)/,
   ],
   'a write that names its events in an object': [
     defineProcess({
-      machine: acting(emit(write('paid', 'forced', { completion: 'SAVED' } as never) as never)),
+      machine: machineWithAction(
+        emit(write('paid', 'forced', { completion: 'SAVED' } as never) as never),
+      ),
     }),
     /failure event .*SAVED.*named by its type: write\(record, 'forced', 'SAVED', 'FAILED'\)/,
   ],
   'a guard that gives a promise': [
     defineProcess({
-      machine: acting([], {
+      machine: machineWithAction([], {
         states: { ready: { on: { GO: { guard: () => Promise.resolve(false), target: 'ready' } } } },
       }),
     }),
@@ -356,7 +369,7 @@ const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
   ],
   'a guard that gives a function': [
     defineProcess({
-      machine: acting([], {
+      machine: machineWithAction([], {
         states: {
           ready: { on: { GO: { guard: (() => Number.isFinite) as never, target: 'ready' } } },
         },
@@ -366,7 +379,7 @@ const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
   ],
   'a guard that gives an empty list': [
     defineProcess({
-      machine: acting([], {
+      machine: machineWithAction([], {
         states: { ready: { on: { GO: { guard: (() => []) as never, target: 'ready' } } } },
       }),
     }),
@@ -374,13 +387,13 @@ const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
   ],
   'a request to another machine': [
     defineProcess({
-      machine: computed(() => Reflect.apply(globalThis.fetch, undefined, ['about:blank'])),
+      machine: withAssigned(() => Reflect.apply(globalThis.fetch, undefined, ['about:blank'])),
     }),
     /it called fetch\(\); call a service instead/,
   ],
   'a guard that throws': [
     defineProcess({
-      machine: guarded(() => {
+      machine: withGuard(() => {
         throw new Error('out of cheese');
       }),
     }),
@@ -398,47 +411,51 @@ const inAStep: Readonly<Record<string, readonly [Process, RegExp]>> = {
   ],
 };
 
-for (const [subject, [process, way]] of Object.entries(inAStep))
+for (const [subject, [process, pattern]] of Object.entries(stepErrors))
   test(`${subject} is rejected in the step, by machine, state and event`, () => {
-    const sentence = sentenceOf(() => go(process));
-    expect(sentence).toMatch(way);
+    const sentence = errorMessageOf(() => startAndSend(process));
+    expect(sentence).toMatch(pattern);
     expect(sentence).toMatch(/^p \(machine "naughty"\) in "ready" could not handle GO: /);
   });
 
 test('a message with its own `from` field is rejected, since that field is reserved for the sender', () => {
   const sent = (from: string) =>
     defineProcess({
-      machine: acting(emit(send('p', { type: 'TRANSFER', from } as never) as never)),
+      machine: machineWithAction(emit(send('p', { type: 'TRANSFER', from } as never) as never)),
     });
-  expect(sentenceOf(() => go(sent('alice')))).toMatch(
+  expect(errorMessageOf(() => startAndSend(sent('alice')))).toMatch(
     /p sends TRANSFER with a field `from` that is "alice".*so rename it/,
   );
   // A forwarded message keeps its original sender.
-  expect(() => go(sent('p'))).not.toThrow();
+  expect(() => startAndSend(sent('p'))).not.toThrow();
 });
 
 test('a guard that depends on an external variable is rejected when it is evaluated', () => {
   let requested = 0;
   const guard = () => ++requested % 2 === 1;
   const states = { ready: { on: { GO: { guard, target: 'other' } } }, other: {} };
-  expect(sentenceOf(() => go(defineProcess({ machine: acting([], { states }) })))).toMatch(
+  expect(
+    errorMessageOf(() =>
+      startAndSend(defineProcess({ machine: machineWithAction([], { states }) })),
+    ),
+  ).toMatch(
     /could not handle GO: the same step gives two results \(a guard returns true, then false\)/,
   );
 });
 
 test('an external variable that changes later is detected by repeating the first step', () => {
   let turns = 0;
-  const machine = acting(assign({ n: () => (++turns > 8 ? 1 : 0) }));
+  const machine = machineWithAction(assign({ n: () => (++turns > 8 ? 1 : 0) }));
   expect(
-    sentenceOf(() => {
-      for (let round = 0; round < 9; round++) go(defineProcess({ machine }));
+    errorMessageOf(() => {
+      for (let round = 0; round < 9; round++) startAndSend(defineProcess({ machine }));
     }),
   ).toMatch(/the same step gives two results \(context\.n is 0, then 1\)/);
 });
 
 test('a guard that mutates the context is rejected with that explanation', () => {
   const guard = ({ context }: { context: { list: number[] } }) => context.list.push(1) > 0;
-  const machine = acting([], {
+  const machine = machineWithAction([], {
     context: { list: [] },
     states: { ready: { on: { GO: { guard, target: 'ready' } } } },
   });
@@ -448,26 +465,26 @@ test('a guard that mutates the context is rejected with that explanation', () =>
       p: defineProcess({ machine, choices: [{ event: { type: 'GO' } }] } as never),
     }),
   });
-  expect(sentenceOf(() => check(system))).toMatch(/mutates its context or event/);
+  expect(errorMessageOf(() => check(system))).toMatch(/mutates its context or event/);
 });
 
 test('a machine that reads the clock during startup is rejected instead of silently failing', () => {
   const machine = createMachine({ id: 'naughty', context: () => ({ at: Date.now() }) });
-  expect(sentenceOf(() => go(defineProcess({ machine })))).toMatch(
+  expect(errorMessageOf(() => startAndSend(defineProcess({ machine })))).toMatch(
     /^p \(machine "naughty"\) starting could not handle its start: .*clock/,
   );
 });
 
 test('the patched globals are restored after a step, also if it throws', () => {
-  const { Date: date, setTimeout: timer } = globalThis;
+  const { Date: originalDate, setTimeout: timer } = globalThis;
   const { random } = Math;
   const { env, hrtime } = process;
-  go(defineProcess({ machine: acting(assign({ n: 1 })) }));
-  expect(globalThis.Date).toBe(date);
+  startAndSend(defineProcess({ machine: machineWithAction(assign({ n: 1 })) }));
+  expect(globalThis.Date).toBe(originalDate);
   expect(Math.random).toBe(random);
-  for (const [naughty] of Object.values(inAStep)) {
-    sentenceOf(() => go(naughty));
-    expect(globalThis.Date).toBe(date);
+  for (const [invalidProcess] of Object.values(stepErrors)) {
+    errorMessageOf(() => startAndSend(invalidProcess));
+    expect(globalThis.Date).toBe(originalDate);
     expect(Math.random).toBe(random);
     expect(setTimeout).toBe(timer);
     expect(process.env).toBe(env);
@@ -479,10 +496,10 @@ test('the patched globals are restored after a step, also if it throws', () => {
 });
 
 test('the parts of Date that read no clock stay usable in a step', () => {
-  go(defineProcess({ machine: computed(() => Date.UTC(2026, 0)) }));
-  go(defineProcess({ machine: computed(() => Date.parse('2026-01-01')) }));
-  go(defineProcess({ machine: computed(() => new Date(0).getTime()) }));
-  go(defineProcess({ machine: computed(() => new Date('2026-01-01').getTime()) }));
+  startAndSend(defineProcess({ machine: withAssigned(() => Date.UTC(2026, 0)) }));
+  startAndSend(defineProcess({ machine: withAssigned(() => Date.parse('2026-01-01')) }));
+  startAndSend(defineProcess({ machine: withAssigned(() => new Date(0).getTime()) }));
+  startAndSend(defineProcess({ machine: withAssigned(() => new Date('2026-01-01').getTime()) }));
 });
 
 test('a Map in a context is rejected by the checker, which would merge two different ones', () => {
@@ -496,7 +513,7 @@ test('a Map in a context is rejected by the checker, which would merge two diffe
     name: 'mapped',
     nodes: () => ({ p: defineProcess({ machine }) }),
   });
-  expect(sentenceOf(() => check(system))).toMatch(
+  expect(errorMessageOf(() => check(system))).toMatch(
     /^p in "ready": context\.seen is a Map, which is not plain data; use an array or a plain object/,
   );
 });
@@ -509,16 +526,18 @@ test('a delay given to a process under a name that the machine does not use is a
   });
   const delays = { patience: { kind: 'constant', ms: 1 }, patiense: { kind: 'constant', ms: 1 } };
   // The wrong delay name is rejected even after the same machine was validated with the right one.
-  go(defineProcess({ machine, delays: { patience: { kind: 'constant', ms: 1 } } } as never));
-  expect(sentenceOf(() => go(defineProcess({ machine, delays } as never)))).toMatch(
+  startAndSend(
+    defineProcess({ machine, delays: { patience: { kind: 'constant', ms: 1 } } } as never),
+  );
+  expect(errorMessageOf(() => startAndSend(defineProcess({ machine, delays } as never)))).toMatch(
     /no delay called "patiense" \(in delays\); did you mean "patience"\?/,
   );
 });
 
 test('a delay used by a raise alone may be given to the process', () => {
-  const machine = acting(raise({ type: 'X' }, { delay: 'later' as never }));
+  const machine = machineWithAction(raise({ type: 'X' }, { delay: 'later' as never }));
   const delays = { later: { kind: 'constant', ms: 3 } } as const;
-  expect(() => go(defineProcess({ machine, delays }))).not.toThrow();
+  expect(() => startAndSend(defineProcess({ machine, delays }))).not.toThrow();
 });
 
 test('a machine without states is named without one', () => {
@@ -526,5 +545,5 @@ test('a machine without states is named without one', () => {
     machine: createMachine({ id: 'naughty', context: { seen: new Map() } }),
   });
   const system = defineSystem({ name: 'mapped', nodes: () => ({ p }) });
-  expect(sentenceOf(() => check(system))).toMatch(/^p: context\.seen is a Map/);
+  expect(errorMessageOf(() => check(system))).toMatch(/^p: context\.seen is a Map/);
 });

@@ -12,15 +12,15 @@ import {
   serverSetup,
 } from '../../src/protocols/logs/raft/core/state.ts';
 
-export type Promised =
+export type Guarantee =
   | 'log agreement'
   | 'log prefix'
   | 'log validity'
   | 'log integrity'
   | 'catching up';
 
-export interface Broken {
-  readonly promised: Promised;
+export interface PlantedBug {
+  readonly promised: Guarantee;
   readonly mutation: string;
   readonly variation: Variation;
   readonly parameters: Readonly<Record<string, number | string | boolean>>;
@@ -32,35 +32,35 @@ const rules = (guards: object, actions: object = {}): Variation => ({
   provide: { server: { guards, actions } as Rules },
 });
 
-const calm = {
+const steadyTiming = {
   latency: constant(10),
   forceLatency: constant(5),
   think: constant(400),
   horizonMs: 6000,
 } as const;
 const runs = {
-  calm,
+  calm: steadyTiming,
   /** Isolates the first leader with the first client, before any request. */
   cutOff: {
-    ...calm,
+    ...steadyTiming,
     faults: [{ fault: 'partition', groups: [['s1', 'c1']], atMs: 390, forMs: 2000 }],
   },
-  laggard: { ...calm, faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1500 }] },
+  laggard: { ...steadyTiming, faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1500 }] },
   /** Crashes the only server between the first client's commands and the second client's. */
   restart: {
-    ...calm,
+    ...steadyTiming,
     faults: [
       { fault: 'partition', groups: [['c2']], atMs: 0, forMs: 4000 },
       { fault: 'crash', node: 's1', atMs: 3000, forMs: 300 },
     ],
   },
-} as const satisfies Record<string, Broken['run']>;
+} as const satisfies Record<string, PlantedBug['run']>;
 
-const unasked = 'what nobody asked for';
+const unproposedCommand = 'what nobody asked for';
 
-const inTurn = { standing: 's1 s2 s3 s1 s2 s3' };
+const rotatingCandidates = { standing: 's1 s2 s3 s1 s2 s3' };
 
-export const brokenRaft: readonly Broken[] = [
+export const raftBugs: readonly PlantedBug[] = [
   {
     promised: 'log agreement',
     mutation: 'A leader commits what its own disk has.',
@@ -68,7 +68,7 @@ export const brokenRaft: readonly Broken[] = [
       { isOnMajority: ({ context }: RuleArgs) => context.saved > context.commit },
       { advanceCommit: serverSetup.assign(({ context }) => ({ commit: context.saved })) },
     ),
-    parameters: { ...inTurn, clients: 2 },
+    parameters: { ...rotatingCandidates, clients: 2 },
     run: runs.cutOff,
   },
   {
@@ -86,7 +86,7 @@ export const brokenRaft: readonly Broken[] = [
       },
     ),
     // Concurrent commands are written, sent and committed as one batch.
-    parameters: { ...inTurn, clients: 3 },
+    parameters: { ...rotatingCandidates, clients: 3 },
     run: runs.calm,
   },
   {
@@ -96,11 +96,14 @@ export const brokenRaft: readonly Broken[] = [
       {},
       {
         appendCommand: serverSetup.assign(({ context: { log, term } }) => ({
-          log: [...log, { term, type: 'command', command: unasked, client: null, serial: 0 }],
+          log: [
+            ...log,
+            { term, type: 'command', command: unproposedCommand, client: null, serial: 0 },
+          ],
         })),
       },
     ),
-    parameters: inTurn,
+    parameters: rotatingCandidates,
     run: runs.calm,
   },
   {
@@ -121,7 +124,7 @@ export const brokenRaft: readonly Broken[] = [
     promised: 'catching up',
     mutation: 'A leader whose entries are rejected sends the same ones again.',
     variation: rules({}, { backUp: serverSetup.assign({}) }),
-    parameters: inTurn,
+    parameters: rotatingCandidates,
     run: runs.laggard,
   },
 ];
@@ -131,7 +134,7 @@ interface Step {
 }
 const assignAction = (change: (step: Step) => object) => assign(change as never);
 
-export const brokenMultiPaxos: readonly Broken[] = [
+export const multiPaxosBugs: readonly PlantedBug[] = [
   {
     promised: 'log agreement',
     mutation: 'A leader takes its own vote for a quorum.',
@@ -165,7 +168,7 @@ export const brokenMultiPaxos: readonly Broken[] = [
         append: assignAction(({ context: { log, votes, counts, maxBal, self } }) => {
           const slot = Math.max(log.length, votes.at(-1)?.slot ?? 0) + 1;
           return {
-            votes: withVotes(votes, maxBal, [{ slot, command: unasked }]),
+            votes: withVotes(votes, maxBal, [{ slot, command: unproposedCommand }]),
             counts: { ...counts, [slot]: [self] },
           };
         }),

@@ -39,7 +39,7 @@ import {
   replicatedLogObserver,
 } from '../../src/protocols/index.ts';
 import { sized } from '../sizes.ts';
-import { type Broken, brokenMultiPaxos, brokenRaft } from './replicated-log-bugs.ts';
+import { multiPaxosBugs, type PlantedBug, raftBugs } from './replicated-log-bugs.ts';
 
 type Message = { readonly type: 'APPEND'; readonly index: number; readonly command: string };
 type Appended = Received<Message>;
@@ -122,10 +122,10 @@ interface Implementation {
   /** The processes that apply every command in a run in which all failures end. */
   readonly replicas: readonly string[];
   /** A planted bug for each guarantee. */
-  readonly broken: readonly Broken[];
+  readonly bugs: readonly PlantedBug[];
 }
 
-const three = { servers: 3, clients: 2 };
+const threeServers = { servers: 3, clients: 2 };
 const servers = ['s1', 's2', 's3'];
 const implementations: readonly Implementation[] = [
   {
@@ -133,23 +133,23 @@ const implementations: readonly Implementation[] = [
     system: sequenced as AnySystem,
     parameters: { followers: 3 },
     replicas: ['f1', 'f2', 'f3'],
-    broken: [],
+    bugs: [],
   },
   ...(
     [
-      ['Multi-Paxos', multiPaxos, three, brokenMultiPaxos],
-      ['a store on Multi-Paxos', kvMultiPaxos, three, brokenMultiPaxos],
-      ['Raft', raft, three, brokenRaft],
-      ['Raft that compacts its logs', raft, { ...three, snapshotEvery: 2 }, brokenRaft],
-      ['a store on Raft', kvRaft, three, brokenRaft],
-      ['a store on Raft that compacts', kvRaft, { ...three, snapshotEvery: 2 }, brokenRaft],
+      ['Multi-Paxos', multiPaxos, threeServers, multiPaxosBugs],
+      ['a store on Multi-Paxos', kvMultiPaxos, threeServers, multiPaxosBugs],
+      ['Raft', raft, threeServers, raftBugs],
+      ['Raft that compacts its logs', raft, { ...threeServers, snapshotEvery: 2 }, raftBugs],
+      ['a store on Raft', kvRaft, threeServers, raftBugs],
+      ['a store on Raft that compacts', kvRaft, { ...threeServers, snapshotEvery: 2 }, raftBugs],
     ] as const
-  ).map(([subject, system, parameters, broken]) => ({
+  ).map(([subject, system, parameters, bugs]) => ({
     what: subject,
     system: system as AnySystem,
     parameters,
     replicas: servers,
-    broken,
+    bugs,
   })),
 ];
 
@@ -161,7 +161,7 @@ function laggards({ end }: Run, replicas: readonly string[]): readonly string[] 
   return replicas.filter((replica) => up.has(replica) && (applied[replica]?.length ?? 0) < longest);
 }
 
-describe.each(implementations)('$what', ({ system, parameters, replicas, broken }) => {
+describe.each(implementations)('$what', ({ system, parameters, replicas, bugs }) => {
   // Every system has its own swarm tests, so a few shared profiles suffice here.
   const fewer = 2;
 
@@ -206,39 +206,42 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, broken 
     }
   });
 
-  test.each(broken)('$promised is found broken: $mutation', (error) => {
+  test.each(bugs)('$promised is found broken: $mutation', (error) => {
     const requested = { seed: 1, ...error.run, parameters: { ...parameters, ...error.parameters } };
     // Check only the contract, since the protocol's other properties may be violated first.
-    const only = { properties: contract } as object;
-    const wrong = run(variant(system, 'broken', { ...error.variation, ...only }), requested);
-    const right = run(variant(system, 'right', only), requested);
-    const violated = wrong.properties.filter(({ verdict }) => verdict === 'violated');
+    const contractOnly = { properties: contract } as object;
+    const buggyRun = run(
+      variant(system, 'broken', { ...error.variation, ...contractOnly }),
+      requested,
+    );
+    const right = run(variant(system, 'right', contractOnly), requested);
+    const violated = buggyRun.properties.filter(({ verdict }) => verdict === 'violated');
     expect([right.verdict, laggards(right, replicas)]).toEqual(['holds', []]);
     if (error.promised === 'catching up')
-      expect([wrong.outcome, laggards(wrong, replicas)]).toEqual(['stuck', ['s3']]);
+      expect([buggyRun.outcome, laggards(buggyRun, replicas)]).toEqual(['stuck', ['s3']]);
     else expect(violated.map(({ name }) => name)).toContain(error.promised);
   });
 });
 
 describe('the contract suite detects a broken implementation', () => {
-  type Marked = readonly ['proposed' | 'applied' | 'installed', string, object];
-  const broken = (marks: readonly Marked[]): readonly string[] => {
+  type MarkTuple = readonly ['proposed' | 'applied' | 'installed', string, object];
+  const violatedIn = (marks: readonly MarkTuple[]): readonly string[] => {
     const { initial, on }: Observer<ObservedLog> = replicatedLogObserver;
     const observed = marks.reduce(
-      (sofar, [name, process, data]) => on(sofar, { name, process, data }),
+      (accumulated, [name, process, data]) => on(accumulated, { name, process, data }),
       initial,
     );
     return contract.filter((item) => !item.holds({ observed })).map(({ name }) => name);
   };
-  const x: Marked = ['proposed', 'c', { command: 'x' }];
-  const y: Marked = ['proposed', 'c', { command: 'y' }];
-  const applied = (process: string, index: number, command: unknown): Marked => [
+  const x: MarkTuple = ['proposed', 'c', { command: 'x' }];
+  const y: MarkTuple = ['proposed', 'c', { command: 'y' }];
+  const applied = (process: string, index: number, command: unknown): MarkTuple => [
     'applied',
     process,
     { index, command },
   ];
 
-  const cases: readonly (readonly [string, readonly Marked[], readonly string[]])[] = [
+  const cases: readonly (readonly [string, readonly MarkTuple[], readonly string[]])[] = [
     [
       'two commands at one index',
       [x, y, applied('a', 1, 'x'), applied('b', 1, 'y')],
@@ -262,7 +265,7 @@ describe('the contract suite detects a broken implementation', () => {
     ],
   ];
   test.each(cases)('%s', (_, marks, expected) => {
-    expect(broken(marks)).toEqual(expected);
+    expect(violatedIn(marks)).toEqual(expected);
   });
 
   test('a follower that applies in the order of arrival, in every execution and in runs', () => {

@@ -29,7 +29,7 @@ const systems = builtInSystems().filter((system): system is AnySystem => system.
  * The decision in the form that the relation lists: without its crash point, its clock reading, and the queue position
  * of a lost message.
  */
-function listed(decision: Decision): string {
+function listedForm(decision: Decision): string {
   const { crashAfter, now, waitedMs, position, ...plain } = decision as Decision & {
     readonly crashAfter?: number;
     readonly now?: number;
@@ -39,7 +39,7 @@ function listed(decision: Decision): string {
   return canonical(plain, 'a decision');
 }
 
-function ofRun(system: AnySystem, seed: number, preset: string) {
+function simulateRun(system: AnySystem, seed: number, preset: string) {
   // A run that names no scenario takes the first, with its parameters.
   const [first] = Object.values(system.scenarios ?? {});
   const instance = instantiate(system, { ...first?.parameters });
@@ -76,7 +76,7 @@ describe.each(sampled(systems, 3).map((system) => ({ name: system.name, system }
             'disk-loss',
           ),
           (seed, preset) => {
-            const result = ofRun(system, seed, preset);
+            const result = simulateRun(system, seed, preset);
             if (result === undefined) return;
             const { instance, trace } = result;
             const counts = Object.fromEntries([...faultNames, 'copies'].map((name) => [name, 99]));
@@ -93,7 +93,7 @@ describe.each(sampled(systems, 3).map((system) => ({ name: system.name, system }
               const isLostInSet = decision.type === 'drop' && instance.network.order === 'set';
               if (decision.type !== 'cut' && decision.type !== 'mend' && !isLostInSet) {
                 const all = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
-                expect(all.map(listed)).toContain(listed(decision));
+                expect(all.map(listedForm)).toContain(listedForm(decision));
                 decisions++;
               }
               ({ state } = apply(instance, state, decision, { copies: 99 }));
@@ -118,21 +118,21 @@ describe('in a scope that is searched completely', () => {
         {},
         instance.network,
       );
-      const known = new Set<string>();
+      const visited = new Set<string>();
       const queue = [initialState(instance).state];
       for (let state = queue.pop(); state !== undefined; state = queue.pop()) {
         const key = stateKey(instance, state);
-        if (known.has(key)) continue;
-        known.add(key);
+        if (visited.has(key)) continue;
+        visited.add(key);
         for (const decision of enabledDecisions(instance, state, { scope, timing: 'asynchronous' }))
           queue.push(apply(instance, state, decision).state);
       }
-      expect(known.size).toBeGreaterThan(90);
+      expect(visited.size).toBeGreaterThan(90);
       for (let seed = 0; seed < 20; seed++) {
         let { state } = initialState(instance);
         for (const { decision } of run(system, { seed, trace: true }).trace) {
           ({ state } = apply(instance, state, decision));
-          expect(known.has(stateKey(instance, state))).toBe(true);
+          expect(visited.has(stateKey(instance, state))).toBe(true);
         }
       }
     },

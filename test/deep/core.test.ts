@@ -13,8 +13,8 @@ describe('both searches give the same result', () => {
   it.each(systems.map((system) => [system.name, system] as const))('on %s', (_, system) => {
     const requested = { timing: 'asynchronous', maxStates: 20_000 } as const;
     // Both searches reject a system that reads clocks.
-    const quiet = resultOfBoth(system, requested);
-    expect(quiet?.distinct).not.toBe(0);
+    const faultFree = resultOfBoth(system, requested);
+    expect(faultFree?.distinct).not.toBe(0);
     const faults = { crashes: 1, restarts: 1, partitions: 1, lostForces: 1, failedWrites: 1 };
     resultOfBoth(system, { ...requested, scope: faults, stopAtViolation: false });
   });

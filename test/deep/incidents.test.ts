@@ -56,10 +56,10 @@ describe('in every execution of several policies', () => {
     ['breaker,retry,timeout', {}],
     ['retry,bulkhead,timeout', { requests: 3, errorPercent: 0 }],
     ['retry,timeout', {}],
-  ])('%s: the guarantees hold', (policy, more) => {
+  ])('%s: the guarantees hold', (policy, overrides) => {
     const scope = { loss: policy === 'retry,timeout' };
     const { verdict, complete } = check(incidentSystem, {
-      parameters: { policy, ...more },
+      parameters: { policy, ...overrides },
       scope,
       maxStates: 2_000_000,
     });

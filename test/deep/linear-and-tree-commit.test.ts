@@ -7,19 +7,22 @@ import { expectRelativeExplained } from '../protocols/two-phase-commit/relatives
 test.each([
   [linearCommit as AnySystem, () => ({})],
   [treeCommit as AnySystem, (seed: number) => ({ fanOut: 1 + (seed % 4) })],
-] as const)('$name: every outcome is explained under 10,000 profiles', (system, own) => {
-  const observed = expectRelativeExplained(system, 10_000, own);
-  console.log(system.name, Object.fromEntries(observed));
-  for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
-});
+] as const)(
+  '$name: every outcome is explained under 10,000 profiles',
+  (system, extraParameters) => {
+    const observed = expectRelativeExplained(system, 10_000, extraParameters);
+    console.log(system.name, Object.fromEntries(observed));
+    for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
+      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
+  },
+);
 
-const noCopies = { loss: false, duplication: false };
-const oneCrash = { crashes: 1, ...noCopies };
+const reliable = { loss: false, duplication: false };
+const oneCrash = { crashes: 1, ...reliable };
 
 test.each([
   { of: linearCommit, parameters: { participants: 3 }, scope: { crashes: 1, loss: true } },
-  { of: linearCommit, parameters: { participants: 2 }, scope: { crashes: 2, ...noCopies } },
+  { of: linearCommit, parameters: { participants: 2 }, scope: { crashes: 2, ...reliable } },
   { of: treeCommit, parameters: { participants: 3, votes: 'yes' }, scope: oneCrash },
   { of: treeCommit, parameters: { participants: 2, cooperative: true }, scope: oneCrash },
 ])('all properties hold: $of.name, $parameters, $scope', ({ of, parameters, scope }) => {

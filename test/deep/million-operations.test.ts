@@ -23,13 +23,13 @@ test('memory stays below 200 MB, and every operation is answered', { timeout: 90
         operations,
       },
     ],
-    histograms: (of) => {
-      const { record, ...rest } = histograms(of);
+    histograms: (histogramKey) => {
+      const { record, ...rest } = histograms(histogramKey);
       let count = 0;
       return {
         ...rest,
-        record(us) {
-          record(us);
+        record(durationUs) {
+          record(durationUs);
           if (++count % 10_000 === 0) max = Math.max(max, process.memoryUsage().rss);
         },
       };

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, run, swarm, variant } from '../../src/index.ts';
 import { fasterPaxosCommit, paxosCommit } from '../../src/protocols/index.ts';
 import { describeFoundByChecker } from '../bugs/found-by-checker.ts';
-import { bugsOfThreeBallots, overMessageSet } from '../bugs/paxos-commit-bugs.ts';
+import { overMessageSet, threeBallotBugs } from '../bugs/paxos-commit-bugs.ts';
 
 const systems: readonly AnySystem[] = [paxosCommit, fasterPaxosCommit];
 const placements = ['apart', 'leader-is-acceptor', 'co-located'] as const;
@@ -43,27 +43,32 @@ test.each(systems)(
   },
 );
 
-const sized = (participants: number, acceptorFailures: number, leaders: number) => ({
+const sizeParameters = (participants: number, acceptorFailures: number, leaders: number) => ({
   participants,
   acceptorFailures,
   leaders,
   ballots: leaders,
   votes: 'yes',
 });
-const overSet = (system: AnySystem) =>
+const withSetNetwork = (system: AnySystem) =>
   variant(system, 'over-a-set', { network: { order: 'set' } }) as AnySystem;
 
 describe('with arbitrary timeouts it is safe and makes progress', () => {
   test.each([
-    ['1 crash, 3 acceptors, lossy', paxosCommit, { ...sized(1, 1, 1) }, 1],
-    ['2 leaders, 2 participants, lossy', paxosCommit, { ...sized(2, 0, 2) }, 0],
-    ['2 participants, 1 crash', paxosCommit, sized(2, 0, 1), 1],
-    ['2 participants, 3 acceptors', overSet(paxosCommit), sized(2, 1, 1), 0],
-    ['2 participants, 3 acceptors, faster', overSet(fasterPaxosCommit), sized(2, 1, 1), 0],
+    ['1 crash, 3 acceptors, lossy', paxosCommit, { ...sizeParameters(1, 1, 1) }, 1],
+    ['2 leaders, 2 participants, lossy', paxosCommit, { ...sizeParameters(2, 0, 2) }, 0],
+    ['2 participants, 1 crash', paxosCommit, sizeParameters(2, 0, 1), 1],
+    ['2 participants, 3 acceptors', withSetNetwork(paxosCommit), sizeParameters(2, 1, 1), 0],
+    [
+      '2 participants, 3 acceptors, faster',
+      withSetNetwork(fasterPaxosCommit),
+      sizeParameters(2, 1, 1),
+      0,
+    ],
     [
       '2 leaders on the nodes of 3 acceptors, 1 crash',
-      overSet(paxosCommit),
-      { ...sized(1, 1, 2), placement: 'leader-is-acceptor' },
+      withSetNetwork(paxosCommit),
+      { ...sizeParameters(1, 1, 2), placement: 'leader-is-acceptor' },
       1,
     ],
   ] as const)(
@@ -77,12 +82,12 @@ describe('with arbitrary timeouts it is safe and makes progress', () => {
       });
       console.log(system.name, parameters, crashes, response.distinct);
       expect(response.complete).toBe(true);
-      const broken = response.properties.filter(({ verdict }) => verdict !== 'holds');
+      const notHolding = response.properties.filter(({ verdict }) => verdict !== 'holds');
       // With its only leader or acceptor down permanently, it must block.
-      expect(broken.filter(({ name }) => name !== 'non-blocking')).toEqual([]);
+      expect(notHolding.filter(({ name }) => name !== 'non-blocking')).toEqual([]);
     },
     1_800_000,
   );
 });
 
-describeFoundByChecker(overMessageSet, bugsOfThreeBallots, 'paxos-commit/');
+describeFoundByChecker(overMessageSet, threeBallotBugs, 'paxos-commit/');

@@ -1,6 +1,10 @@
 /** The policy examples of test/calibration/queueing.json in longer runs, with 20 seeds and 99.9 % intervals. */
 import { expect, test } from 'vitest';
-import { countedFirstWindow, countedRetry, countedRow } from '../patterns/resilience/counted.ts';
+import {
+  measureConsecutive,
+  measureFirstWindow,
+  measureRetry,
+} from '../patterns/resilience/counted.ts';
 import {
   consecutiveBreaker,
   countBreakerFirstWindow,
@@ -13,7 +17,7 @@ test.each([
   [0.5, 5],
   [0.7, 2],
 ])('500 calls that fail with probability %d, of %d attempts at most', (p, n) => {
-  const observed = countedRetry(p, n, 500);
+  const observed = measureRetry(p, n, 500);
   const expected = truncatedRetry(p, n);
   expect(holds(observed.meanAttempts, expected.meanAttempts)).toBe(true);
   expect(holds(observed.probabilityOfFailure, expected.probabilityOfFailure)).toBe(true);
@@ -23,7 +27,7 @@ test.each([
   [0.5, 5, 1800],
   [0.2, 3, 4000],
 ])('a breaker whose calls fail with probability %d, of %d failures in a row', (p, n, calls) => {
-  expect(holds(countedRow(p, n, calls, 10), consecutiveBreaker(p, n).meanCalls)).toBe(true);
+  expect(holds(measureConsecutive(p, n, calls, 10), consecutiveBreaker(p, n).meanCalls)).toBe(true);
 });
 
 test.each([
@@ -34,13 +38,13 @@ test.each([
   'a window of %d with a ratio of %d and failures with probability %d, in %d breakers',
   (n, t, p, callers) => {
     const { probability } = countBreakerFirstWindow(n, t, p);
-    expect(holds(countedFirstWindow(p, n, t, callers), probability)).toBe(true);
+    expect(holds(measureFirstWindow(p, n, t, callers), probability)).toBe(true);
   },
 );
 
 test('a breaker that opens only above its ratio has another probability (control)', () => {
   const { probability } = countBreakerFirstWindow(10, 0.5, 0.4);
-  const above = countedFirstWindow(0.4, 10, 0.5, 60, { above: true });
+  const above = measureFirstWindow(0.4, 10, 0.5, 60, { above: true });
   expect(holds(above, probability)).toBe(false);
   expect(holds(above, countBreakerFirstWindow(10, 0.6, 0.4).probability)).toBe(true);
 });

@@ -13,7 +13,7 @@ const { draw } = createStreams('queueing', new Digest());
 const between = (low: number, high: number): number =>
   Math.round((low + draw('parameters', 'x') * (high - low)) * 100) / 100;
 
-function agrees({ queue, expected }: Row, customers: number): void {
+function expectAgreement({ queue, expected }: Row, customers: number): void {
   const figures = measured({ ...queue, customers }, 20, 'deep');
   for (const [name, value] of Object.entries(expected)) {
     const figure = figures[name as keyof Figures];
@@ -22,7 +22,7 @@ function agrees({ queue, expected }: Row, customers: number): void {
 }
 
 describe('the worked values', () => {
-  const worked: readonly (readonly [Row, number])[] = [
+  const workedExamples: readonly (readonly [Row, number])[] = [
     [rows.mm1(0.8), 8000],
     [rows.erlangC(8, 10), 4000],
     [rows.erlangB(8, 10), 3000],
@@ -34,7 +34,9 @@ describe('the worked values', () => {
     [rows.erlangA(0.8, 0.5), 4000],
     [rows.feedback(0.5, 0.2), 4000],
   ];
-  test.each(worked)('$name', { timeout: 600_000 }, (row, customers) => agrees(row, customers));
+  test.each(workedExamples)('$name', { timeout: 600_000 }, (row, customers) =>
+    expectAgreement(row, customers),
+  );
 });
 
 describe('random parameters', () => {
@@ -48,6 +50,6 @@ describe('random parameters', () => {
     rows.feedback(between(0.2, 0.4), between(0.1, 0.4)),
   ];
   test.each(random.map((row) => [row] as const))('$name', { timeout: 600_000 }, (row) =>
-    agrees(row, 3000),
+    expectAgreement(row, 3000),
   );
 });

@@ -33,7 +33,7 @@ describe.each(systems)('$name', (system) => {
       expect(observed[subject] ?? 0, subject).toBeGreaterThan(15);
   });
 
-  const yes = (participants: number, elections: number) => ({
+  const allVoteYes = (participants: number, elections: number) => ({
     participants,
     elections,
     votes: 'yes',
@@ -42,15 +42,15 @@ describe.each(systems)('$name', (system) => {
   const proofs: readonly (readonly [string, CheckOptions])[] = [
     [
       '2 participants, losses and copies, 1 crash, 1 election',
-      { parameters: yes(2, 1), scope: { crashes: 1 } },
+      { parameters: allVoteYes(2, 1), scope: { crashes: 1 } },
     ],
     [
       '2 participants, losses and copies, 2 elections',
-      { parameters: yes(2, 2), scope: { crashes: 0 } },
+      { parameters: allVoteYes(2, 2), scope: { crashes: 0 } },
     ],
     [
       '2 participants, losses and copies, 1 partition, 1 election',
-      { parameters: yes(2, 1), scope: { crashes: 0, partitions: 1 } },
+      { parameters: allVoteYes(2, 1), scope: { crashes: 0, partitions: 1 } },
     ],
     [
       '3 participants, 1 crash, where time-outs are true, and any votes',
@@ -72,7 +72,7 @@ describe.each(systems)('$name', (system) => {
       provide: { coordinator: { actions: { inquireOfAcknowledged: assign({}) } } },
     });
     const { properties } = check(deaf, {
-      parameters: yes(2, 1),
+      parameters: allVoteYes(2, 1),
       scope: { crashes: 0, partitions: 1 },
     });
     const violated = properties.filter(({ verdict }) => verdict === 'violated');

@@ -10,11 +10,11 @@ import {
 import { figure16, wideArea } from '../../src/studies/raft/published-elections.ts';
 import { isAsExpected, measureSplits, splitPoints } from '../../src/studies/raft/split-votes.ts';
 
-const hour = { timeout: 3_600_000 };
+const oneHourTimeout = { timeout: 3_600_000 };
 
 test(
   'split votes: 500 elections of every point of the table are within the 99.9 % interval',
-  hour,
+  oneHourTimeout,
   () => {
     const rows = splitPoints.map((point) => measureSplits(point, 500, 1));
     expect(rows.filter((row) => !isAsExpected(row))).toEqual([]);
@@ -23,7 +23,7 @@ test(
 
 test.each(wideArea.map((item) => [item.says, item] as const))(
   '2,000 elections over a wide area, %s',
-  hour,
+  oneHourTimeout,
   (text, one) => {
     const { rows } = measureWideArea(one, 2000, 1);
     console.log(text, rows.map(({ name, foundMs }) => `${name} ${Math.round(foundMs)}`).join(' '));
@@ -32,7 +32,7 @@ test.each(wideArea.map((item) => [item.says, item] as const))(
 );
 
 describe('figure 16', () => {
-  test('every percentile of 2,000 elections, and their order', hour, () => {
+  test('every percentile of 2,000 elections, and their order', oneHourTimeout, () => {
     const measured = figure16.map((item) => measureCrash(item, 2000, 1));
     for (const { says, rows } of measured)
       console.log(
@@ -47,7 +47,7 @@ describe('figure 16', () => {
 
   test(
     'no single distribution of the broadcast time fits both long and short timeouts',
-    hour,
+    oneHourTimeout,
     () => {
       const slower = { latency: uniform(1, 6), force: uniform(1, 14) };
       const missed = (id: string): readonly string[] => {

@@ -36,7 +36,7 @@ test.each(largeBugs)(
     console.log(name, found.distinct);
     // Search twice as many states as the bug needed, to show that the rule is what prevents it.
     const maxStates = 2 * found.distinct;
-    const sound = check(raftMembersOverSet as AnySystem, { parameters, scope, maxStates });
-    expect(sound.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
+    const correctResult = check(raftMembersOverSet as AnySystem, { parameters, scope, maxStates });
+    expect(correctResult.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
   },
 );

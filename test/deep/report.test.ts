@@ -8,25 +8,25 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type AnySystem, replay } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
-import { linkedRun } from '../../src/reports/page/run-link.ts';
+import { decodeRunLink } from '../../src/reports/page/run-link.ts';
 import { type ComparisonData, startPagesOf } from '../../src/studies/index.ts';
-import { drawingsSeen, hasBrowser } from '../reports/browser.ts';
-import { expectHeadline, expectOneFactor, headlines, only } from '../reports/headlines.ts';
+import { hasBrowser, inspectPage } from '../reports/browser.ts';
+import { expectHeadline, expectOneFactor, headlines, onlyRow } from '../reports/headlines.ts';
 
 /** COUNTERPOINT_REPORT names a folder that `npm start` has written, to test it without making it again. */
-const given = process.env.COUNTERPOINT_REPORT;
-const folder = given ?? mkdtempSync(join(tmpdir(), 'counterpoint-report-'));
+const reportFolder = process.env.COUNTERPOINT_REPORT;
+const folder = reportFolder ?? mkdtempSync(join(tmpdir(), 'counterpoint-report-'));
 const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
 let data: Required<ComparisonData>;
 
 beforeAll(async () => {
   const command = fileURLToPath(new URL('../../bin/counterpoint.mjs', import.meta.url));
-  if (given === undefined)
+  if (reportFolder === undefined)
     await promisify(execFile)(process.execPath, [command, 'compare', '--out', folder]);
   data = JSON.parse(read('data.json'));
 }, 1_500_000);
 afterAll(() => {
-  if (given === undefined) rmSync(folder, { recursive: true });
+  if (reportFolder === undefined) rmSync(folder, { recursive: true });
 });
 
 describe('the findings', () => {
@@ -35,7 +35,7 @@ describe('the findings', () => {
   });
 
   test.each(Object.keys(headlines))('%s: each number is that of data.json', (id) => {
-    const finding = only(data.findings, { id });
+    const finding = onlyRow(data.findings, { id });
     expect(read('index.html')).toContain(finding.says);
     expectHeadline(finding, data);
   });
@@ -52,15 +52,15 @@ describe('the findings', () => {
 
 describe('the figures', () => {
   test('match only within their tolerance', () => {
-    const stated = data.cells.flatMap((cell) => {
+    const claims = data.cells.flatMap((cell) => {
       const [, claim, tolerance, isShare] = /^([\d.]+) ± ([\d.]+)( %)?$/.exec(cell.claim) ?? [];
       if (claim === undefined || !cell.isEqual) return [];
       const allowed = Number(tolerance) * (isShare ? Number(claim) / 100 : 1);
       return [{ cell, excess: Math.abs(Number.parseFloat(cell.found) - Number(claim)) - allowed }];
     });
-    expect(stated.length).toBeGreaterThan(60);
+    expect(claims.length).toBeGreaterThan(60);
     // Both numbers are rounded to a tenth.
-    expect(stated.filter(({ excess }) => excess > 0.1)).toEqual([]);
+    expect(claims.filter(({ excess }) => excess > 0.1)).toEqual([]);
   });
 
   test('of figure 16 count as fitted, and those of the reference model as derived', () => {
@@ -72,10 +72,10 @@ describe('the figures', () => {
   });
 
   test('of throughput are equal for two logs that both sync each command', () => {
-    const of = (protocol: string) =>
-      only(data.latency.throughput, { protocol, clients: 8 }).perSecond.mean;
-    expect(of('Raft') / of('Multi-Paxos')).toBeCloseTo(1, 1);
-    expect(of('Raft, group commit')).toBeGreaterThan(2 * of('Raft'));
+    const throughputOf = (protocol: string) =>
+      onlyRow(data.latency.throughput, { protocol, clients: 8 }).perSecond.mean;
+    expect(throughputOf('Raft') / throughputOf('Multi-Paxos')).toBeCloseTo(1, 1);
+    expect(throughputOf('Raft, group commit')).toBeGreaterThan(2 * throughputOf('Raft'));
   });
 
   test('of the fault matrix include Paxos and Raft', () => {
@@ -110,7 +110,7 @@ describe('the pages', () => {
     const links = [...table.matchAll(/href="explorer\/([^"]+)\.html#run=([^"]+)">(.*?)<\/a>/g)];
     expect(links).toHaveLength(6 * 10);
     for (const [, name = '', link = '', text = ''] of links) {
-      const result = replay(builtInSystem(name) as AnySystem, await linkedRun(link, name));
+      const result = replay(builtInSystem(name) as AnySystem, await decodeRunLink(link, name));
       expect(result.same, `${name}: ${text}`).toBe(true);
       expect(result.violated.includes('AC1 agreement')).toBe(/split\sbrain/.test(text));
       if (/blocks|stalls/.test(text)) expect(result.ending?.outcome).toBe('blocked');
@@ -124,7 +124,7 @@ describe('the pages', () => {
   });
 
   test.runIf(hasBrowser).each(pages)('%s can be read in light and dark', async (page) => {
-    const [wide = 0] = await drawingsSeen(read(page), [
+    const [wide = 0] = await inspectPage(read(page), [
       ['light', 1280],
       ['dark', 400],
     ]);

@@ -22,12 +22,12 @@ import {
   measureHedge,
 } from '../../src/studies/resilience/tails.ts';
 
-const hour = { timeout: 3_600_000 };
+const oneHourTimeout = { timeout: 3_600_000 };
 
 describe('backoff on a contended row, 100 trials', () => {
   test.each(algorithmNames.flatMap((name) => [10, 100].map((clients) => [name, clients] as const)))(
     '%s, %i clients',
-    hour,
+    oneHourTimeout,
     (algorithm, clients) => {
       const cells = backoffCells([measureBackoff(algorithm, clients, 100, 'deep')]);
       expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
@@ -36,14 +36,14 @@ describe('backoff on a contended row, 100 trials', () => {
 });
 
 describe('an overload that retries keep alive', () => {
-  test('the model over 300 runs of each row', hour, () => {
+  test('the model over 300 runs of each row', oneHourTimeout, () => {
     const rows = metastableRows.map((row) => measureMetastable(row, 300, 'deep'));
     expect(metastableCells(rows).filter(({ isEqual }) => !isEqual)).toEqual([]);
   });
 
   test(
     'at the published rates the machines respond as the model does, also during the freeze',
-    hour,
+    oneHourTimeout,
     () => {
       for (const [arrivalRate, resends] of [
         [280, 1],
@@ -62,13 +62,17 @@ describe('an overload that retries keep alive', () => {
     },
   );
 
-  test.each(mitigationCases.map((item) => [item.name, item] as const))('%s', hour, (_, one) => {
-    const cells = mitigationCells([measureMitigation(one, 10, 400, 'deep')]);
-    expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
-  });
+  test.each(mitigationCases.map((item) => [item.name, item] as const))(
+    '%s',
+    oneHourTimeout,
+    (_, one) => {
+      const cells = mitigationCells([measureMitigation(one, 10, 400, 'deep')]);
+      expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
+    },
+  );
 });
 
-test('tail latency with fan-out', hour, () => {
+test('tail latency with fan-out', oneHourTimeout, () => {
   for (const [n, runs] of [
     [1, 5000],
     [10, 2000],
@@ -78,7 +82,7 @@ test('tail latency with fan-out', hour, () => {
     expect(fanOutCells(measureFanOut(n, runs, 'deep')).filter((item) => !item.isEqual)).toEqual([]);
 });
 
-test('hedged requests', hour, () => {
+test('hedged requests', oneHourTimeout, () => {
   const { tails, load } = measureHedge(10_000, 'deep');
   expect(hedgeCells(tails, load).filter(({ isEqual }) => !isEqual)).toEqual([]);
 });

@@ -15,7 +15,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { coursePages, root } from '../../notebooks/kit/course.ts';
-import { launchBrowser, newPage, patience } from '../browser.ts';
+import { launchBrowser, newPage, pollOptions } from '../browser.ts';
 import { waitUntilIdle } from '../notebooks/lesson-pages.ts';
 import { hasTool } from '../prerequisites.ts';
 
@@ -56,7 +56,7 @@ test('every link leads to a file and an anchor of the site, and no page loads fr
       );
     return ids.get(path) as ReadonlySet<string>;
   };
-  const dead: string[] = [];
+  const deadLinks: string[] = [];
   for (const page of pages)
     for (const [, tag, target = ''] of markupOf(join(site, page)).matchAll(
       /<(a|link|img|script)\b[^>]*?\s(?:href|src)="([^"]*)"/g,
@@ -69,9 +69,9 @@ test('every link leads to a file and an anchor of the site, and no page loads fr
       const anchor = decodeURIComponent(url.hash.slice(1));
       const exists = path.startsWith(site) && existsSync(path);
       if (!exists || !(['', 'search'].includes(anchor) || idsOf(path).has(anchor)))
-        dead.push(`${page}: ${target}`);
+        deadLinks.push(`${page}: ${target}`);
     }
-  expect(dead).toEqual([]);
+  expect(deadLinks).toEqual([]);
 });
 
 test('the labs’ solutions and the paths of this machine are not published', () => {
@@ -92,7 +92,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
   });
   afterAll(() => browser.close());
 
-  async function open(path: string, width: number, colorScheme: 'light' | 'dark') {
+  async function openPage(path: string, width: number, colorScheme: 'light' | 'dark') {
     const problems: string[] = [];
     const page = await newPage(browser, problems, {
       viewport: { width, height: 900 },
@@ -114,7 +114,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
     'manual/functions/counterpoint.check.html',
     'source/docs/examples/first.ts.html',
   ])('%s opens on a phone without an error, a request or sideways scrolling', async (path) => {
-    const { page, problems } = await open(path, 400, 'dark');
+    const { page, problems } = await openPage(path, 400, 'dark');
     await waitUntilIdle(page);
     expect(await page.locator('.observablehq--error').count()).toBe(0);
     expect(
@@ -125,7 +125,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
   });
 
   test('the search finds lessons, manual pages and exports, from the disk', async () => {
-    const { page, problems } = await open('labs.html', 1280, 'light');
+    const { page, problems } = await openPage('labs.html', 1280, 'light');
     await page.getByRole('link', { name: 'Search' }).click();
     const results = () => page.locator('#tsd-search-results').innerText();
     for (const [query, expected] of [
@@ -134,7 +134,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
       ['herd', 'Retries, bulkheads'],
     ] as const) {
       await page.locator('#tsd-search-input').fill(query);
-      await expect.poll(results, patience).toContain(expected);
+      await expect.poll(results, pollOptions).toContain(expected);
     }
     await page.locator('#tsd-search-results a', { hasText: 'Retries, bulkheads' }).click();
     await page.waitForURL(urlOf('09-retries.html'), { waitUntil: 'commit' });
@@ -143,7 +143,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
   });
 
   test('the report and the site link to each other', async () => {
-    const { page } = await open('index.html', 1280, 'light');
+    const { page } = await openPage('index.html', 1280, 'light');
     await page.getByRole('link', { name: 'Report', exact: true }).click();
     await page.getByRole('link', { name: 'Lessons, labs' }).click();
     await page.waitForURL(urlOf('index.html'));

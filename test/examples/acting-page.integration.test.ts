@@ -2,12 +2,12 @@
 import { afterAll, expect, test } from 'vitest';
 import { check } from '../../src/checker/index.ts';
 import { actingSystem } from '../../src/patterns/incidents/acting.ts';
-import { actNames, actTable } from '../../src/patterns/incidents/control.ts';
+import { remediationDescriptions, remediationNames } from '../../src/patterns/incidents/control.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { blocksOf, readersFolder, runProgram } from './pages.ts';
+import { blocksOf, createUserFolder, runProgram } from './pages.ts';
 
 const page = 'docs/alerts.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 test("a user's system can include a monitor whose alert fires", async () => {
@@ -17,17 +17,17 @@ test("a user's system can include a monitor whose alert fires", async () => {
 });
 
 test('every action has a row', () => {
-  const rows = actNames.map((act) => [`\`${act}\``, actTable[act]]);
+  const rows = remediationNames.map((action) => [`\`${action}\``, remediationDescriptions[action]]);
   expectGenerated(page, 'actions', markdownTable(['action', 'while the alert fires'], rows));
 });
 
 test('the page lists the actions for which remediation flaps forever', () => {
-  const rows = actNames.map((act) => {
-    const { properties } = check(actingSystem, { parameters: { act } });
+  const rows = remediationNames.map((action) => {
+    const { properties } = check(actingSystem, { parameters: { act: action } });
     const verdictOf = (requested: string) =>
       properties.find(({ name }) => name === requested)?.verdict;
     return [
-      `\`${act}\``,
+      `\`${action}\``,
       { holds: 'yes', violated: '**no**: it flaps forever', unknown: 'unknown' }[
         verdictOf('acting comes to rest') ?? 'unknown'
       ],

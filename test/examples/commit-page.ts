@@ -20,20 +20,20 @@ export function costsTable(
   return markdownTable(head, rows);
 }
 
-/** One run of each scenario; only those named in `beyond` are outside the protocol's fault model. */
-export function scenariosTable(system: AnySystem, beyond: readonly string[]): string {
+/** One run of each scenario; only those named in `beyondFaultModel` are outside the protocol's fault model. */
+export function scenariosTable(system: AnySystem, beyondFaultModel: readonly string[]): string {
   const rows = Object.entries(system.scenarios ?? {}).map(([scenario, { description }]) => {
     const { verdict, outcome, reason, end, properties } = run(system, { seed: 1, scenario });
     const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
     const values = [...new Set(Object.values(decided))];
-    const expected = beyond.includes(scenario) ? 'violated' : 'holds';
+    const expected = beyondFaultModel.includes(scenario) ? 'violated' : 'holds';
     expect([scenario, verdict]).toEqual([scenario, expected]);
-    const broken = properties.filter((property) => property.verdict === 'violated');
-    const ending =
-      broken.length === 0
+    const violations = properties.filter((property) => property.verdict === 'violated');
+    const outcomeText =
+      violations.length === 0
         ? (reason ?? outcome)
-        : `${broken.map(({ name }) => name).join(', ')} violated`;
-    return [`\`${scenario}\``, description, values.join(' and ') || 'none', ending];
+        : `${violations.map(({ name }) => name).join(', ')} violated`;
+    return [`\`${scenario}\``, description, values.join(' and ') || 'none', outcomeText];
   });
   return markdownTable(['scenario', 'what happens', 'decision', 'how it ends'], rows);
 }
@@ -60,6 +60,6 @@ function sizeOf(parameters: Readonly<Record<string, unknown>>): string {
   const { participants, cooperative, acceptorFailures, leaders } = parameters;
   if (acceptorFailures === undefined)
     return `${participants}${cooperative === true ? ', cooperative' : ''}`;
-  const count = (number: unknown, word: string) => `${number} ${word}${number === 1 ? '' : 's'}`;
+  const count = (number: unknown, noun: string) => `${number} ${noun}${number === 1 ? '' : 's'}`;
   return `${participants}, ${count(2 * Number(acceptorFailures) + 1, 'acceptor')}, ${count(leaders, 'leader')}`;
 }

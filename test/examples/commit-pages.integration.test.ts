@@ -56,18 +56,18 @@ describe('the page of two-phase commit', () => {
   });
 
   test.skipIf(!isFull)("lists the checker's verdicts", () => {
-    const two = { participants: 2 };
+    const twoParticipants = { participants: 2 };
     const table = checksTable([
       [
         twoPhaseCommit,
-        { parameters: two, timing: 'synchronous', scope: { crashes: 0, loss: false } },
+        { parameters: twoParticipants, timing: 'synchronous', scope: { crashes: 0, loss: false } },
       ],
-      [twoPhaseCommit, { parameters: two, scope: { crashes: 1 } }],
+      [twoPhaseCommit, { parameters: twoParticipants, scope: { crashes: 1 } }],
       [twoPhaseCommit, { parameters: { participants: 1 }, scope: { crashes: 2 } }],
-      [twoPhaseCommit, { parameters: two, scope: { crashes: 0, partitions: 1 } }],
-      [nonBlockingQuestion, { parameters: two }],
-      [nonBlockingQuestion, { parameters: { ...two, cooperative: true } }],
-      [twoPhaseCommit, { parameters: two, scope: { crashes: 1, diskLosses: 1 } }],
+      [twoPhaseCommit, { parameters: twoParticipants, scope: { crashes: 0, partitions: 1 } }],
+      [nonBlockingQuestion, { parameters: twoParticipants }],
+      [nonBlockingQuestion, { parameters: { ...twoParticipants, cooperative: true } }],
+      [twoPhaseCommit, { parameters: twoParticipants, scope: { crashes: 1, diskLosses: 1 } }],
     ]);
     expectGenerated(page, 'checks', table);
   });
@@ -87,16 +87,16 @@ describe('the pages of linear and tree two-phase commit', () => {
     );
     const system: AnySystem = linearCommit;
     const requested = variant(system, 'non-blocking', { properties: [nonBlocking] });
-    const two = { participants: 2 };
+    const twoParticipants = { participants: 2 };
     const table = checksTable([
       [system, { parameters: { participants: 3 }, timing: 'synchronous', scope: crashes(0) }],
-      [system, { parameters: two }],
+      [system, { parameters: twoParticipants }],
       [system, { parameters: { participants: 1 }, scope: { crashes: 2 } }],
-      [system, { parameters: two, scope: { crashes: 0, partitions: 1 } }],
-      [requested, { parameters: two, scope: crashes(1) }],
-      [requested, { parameters: { ...two, cooperative: true }, scope: crashes(1) }],
+      [system, { parameters: twoParticipants, scope: { crashes: 0, partitions: 1 } }],
+      [requested, { parameters: twoParticipants, scope: crashes(1) }],
+      [requested, { parameters: { ...twoParticipants, cooperative: true }, scope: crashes(1) }],
       [requested, { parameters: { participants: 1 }, scope: crashes(2) }],
-      [system, { parameters: two, scope: { ...crashes(1), diskLosses: 1 } }],
+      [system, { parameters: twoParticipants, scope: { ...crashes(1), diskLosses: 1 } }],
     ]);
     expectGenerated(page, 'checks', table);
   });
@@ -112,13 +112,19 @@ describe('the pages of linear and tree two-phase commit', () => {
     );
     const system: AnySystem = treeCommit;
     const requested = variant(system, 'non-blocking', { properties: [nonBlocking] });
-    const two = { participants: 2, fanOut: 1 };
+    const twoParticipants = { participants: 2, fanOut: 1 };
     const table = checksTable([
       [system, { parameters: { participants: 3 }, timing: 'synchronous', scope: crashes(0) }],
-      [system, { parameters: two, scope: crashes(1) }],
+      [system, { parameters: twoParticipants, scope: crashes(1) }],
       [system, { parameters: { participants: 1 }, scope: { crashes: 2 } }],
-      [system, { parameters: { ...two, votes: 'yes' }, scope: { ...crashes(0), partitions: 1 } }],
-      [requested, { parameters: two, scope: crashes(1) }],
+      [
+        system,
+        {
+          parameters: { ...twoParticipants, votes: 'yes' },
+          scope: { ...crashes(0), partitions: 1 },
+        },
+      ],
+      [requested, { parameters: twoParticipants, scope: crashes(1) }],
       [system, { parameters: { participants: 1 }, scope: { ...crashes(1), diskLosses: 1 } }],
     ]);
     expectGenerated(page, 'checks', table);
@@ -141,8 +147,9 @@ describe('the page of transactions under locks', () => {
         scenario === 'storage-loss' ? 'violated' : 'holds',
       ]);
       const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
-      const ended = (how: string, whose: RegExp): number =>
-        Object.entries(decided).filter(([name, one]) => one === how && whose.test(name)).length;
+      const ended = (decision: string, namePattern: RegExp): number =>
+        Object.entries(decided).filter(([name, one]) => one === decision && namePattern.test(name))
+          .length;
       const { lockWait, inDoubt } = metrics.spans;
       const ms = (value: number | null | undefined): string =>
         value === null || value === undefined ? 'none' : `${Math.round(value)} ms`;
@@ -218,25 +225,31 @@ describe('the page of three-phase commit', () => {
   });
 
   test('lists the outcome of each scenario', () => {
-    const beyond = ['partition', 'partition-minimal', 'false-suspicion', 'cascade', 'storage-loss'];
-    expectGenerated(page, 'scenarios', scenariosTable(threePhaseCommit, beyond));
+    const beyondFaultModel = [
+      'partition',
+      'partition-minimal',
+      'false-suspicion',
+      'cascade',
+      'storage-loss',
+    ];
+    expectGenerated(page, 'scenarios', scenariosTable(threePhaseCommit, beyondFaultModel));
   });
 
   test.skipIf(!isFull)("lists the checker's verdicts", () => {
     const system: AnySystem = threePhaseCommit;
-    const yes = { participants: 2, votes: 'yes' };
+    const allVoteYes = { participants: 2, votes: 'yes' };
     const crashes = (count: number) => ({ crashes: count, duplication: false });
     const maxStates = 100_000;
     const table = checksTable([
       [system, { parameters: { participants: 3 }, scope: crashes(1) }],
       [system, { parameters: { participants: 2 }, scope: crashes(2) }],
       [system, { parameters: { participants: 1, votes: 'yes' }, scope: crashes(4) }],
-      [system, { parameters: yes, scope: { ...crashes(1), loss: true } }],
-      [system, { parameters: yes, scope: { crashes: 1, duplication: true } }],
-      [system, { parameters: yes, scope: crashes(0), timing: 'asynchronous', maxStates }],
-      [system, { parameters: yes, scope: { ...crashes(0), partitions: 1 }, maxStates }],
-      [system, { parameters: yes, scope: { ...crashes(2), loss: true }, maxStates }],
-      [system, { parameters: yes, scope: { ...crashes(1), diskLosses: 1 }, maxStates }],
+      [system, { parameters: allVoteYes, scope: { ...crashes(1), loss: true } }],
+      [system, { parameters: allVoteYes, scope: { crashes: 1, duplication: true } }],
+      [system, { parameters: allVoteYes, scope: crashes(0), timing: 'asynchronous', maxStates }],
+      [system, { parameters: allVoteYes, scope: { ...crashes(0), partitions: 1 }, maxStates }],
+      [system, { parameters: allVoteYes, scope: { ...crashes(2), loss: true }, maxStates }],
+      [system, { parameters: allVoteYes, scope: { ...crashes(1), diskLosses: 1 }, maxStates }],
     ]);
     expectGenerated(page, 'checks', table);
   });
@@ -259,27 +272,27 @@ describe('the page of Paxos Commit', () => {
   });
 
   test('lists the outcome of each scenario', () => {
-    const beyond = ['storage-loss', 'acceptor-storage-loss'];
-    expectGenerated(page, 'scenarios', scenariosTable(system, beyond));
-    expectGenerated(page, 'faster scenarios', scenariosTable(faster, beyond));
+    const beyondFaultModel = ['storage-loss', 'acceptor-storage-loss'];
+    expectGenerated(page, 'scenarios', scenariosTable(system, beyondFaultModel));
+    expectGenerated(page, 'faster scenarios', scenariosTable(faster, beyondFaultModel));
   });
 
   test.skipIf(!isFull)("lists the checker's verdicts", () => {
-    const sized = (participants: number, acceptorFailures: number, leaders: number) => ({
+    const sizeParameters = (participants: number, acceptorFailures: number, leaders: number) => ({
       participants,
       acceptorFailures,
       leaders,
       ballots: leaders,
       votes: 'yes',
     });
-    const together = { ...sized(1, 1, 1), placement: 'co-located' };
+    const coLocated = { ...sizeParameters(1, 1, 1), placement: 'co-located' };
     const table = checksTable([
-      [system, { parameters: sized(1, 0, 2), scope: { crashes: 0 } }],
-      [faster, { parameters: sized(1, 0, 2), scope: { crashes: 0 } }],
-      [system, { parameters: together, scope: { crashes: 1 } }],
-      [system, { parameters: sized(1, 0, 1), scope: { crashes: 1 } }],
-      [system, { parameters: together, scope: { crashes: 0, partitions: 1 } }],
-      [system, { parameters: sized(1, 0, 1), scope: { crashes: 1, diskLosses: 1 } }],
+      [system, { parameters: sizeParameters(1, 0, 2), scope: { crashes: 0 } }],
+      [faster, { parameters: sizeParameters(1, 0, 2), scope: { crashes: 0 } }],
+      [system, { parameters: coLocated, scope: { crashes: 1 } }],
+      [system, { parameters: sizeParameters(1, 0, 1), scope: { crashes: 1 } }],
+      [system, { parameters: coLocated, scope: { crashes: 0, partitions: 1 } }],
+      [system, { parameters: sizeParameters(1, 0, 1), scope: { crashes: 1, diskLosses: 1 } }],
     ]);
     expectGenerated(page, 'checks', table);
   });

@@ -55,9 +55,9 @@ function errorsOf(programs: readonly ErrorCase[]): Map<string, string> {
 
 function formatDiagnostic({ file, start, code, messageText }: ts.Diagnostic): string {
   const at = file && start !== undefined ? file.getLineAndCharacterOfPosition(start) : undefined;
-  const where = at === undefined ? '' : `${at.line + 1}:${at.character + 1} `;
+  const location = at === undefined ? '' : `${at.line + 1}:${at.character + 1} `;
   const sentence = ts.flattenDiagnosticMessageText(messageText, '\n');
-  return `${where}TS${code} ${sentence.replaceAll(root, '')}\n`;
+  return `${location}TS${code} ${sentence.replaceAll(root, '')}\n`;
 }
 
 describe('the compiler reports', () => {

@@ -8,11 +8,11 @@ import { expectPinned } from '../reports/golden.ts';
 import { isFull } from '../sizes.ts';
 import { checksOf } from './check-table.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 import { stateDiagram } from './state-diagram.ts';
 
 const page = 'docs/composition.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 test.each([
@@ -64,13 +64,13 @@ test('the page lists the outcome of each scenario', () => {
       const { arrived, returned, errors, latency } = metrics.operations;
       const input = metrics.marks['call-abandoned'] ?? 0;
       const counts = [arrived, returned, errors, input];
-      const ending = reason ?? outcome;
+      const outcomeText = reason ?? outcome;
       return [
         `\`${scenario}\``,
         description,
         ...counts,
         `${latency.meanMs?.toFixed(1)} ms`,
-        ending,
+        outcomeText,
       ];
     },
   );

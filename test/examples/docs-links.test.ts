@@ -29,8 +29,8 @@ interface Link {
   readonly anchor: string | undefined;
 }
 
-function linksOf(page: string, full = readFileSync(join(root, page), 'utf8')): readonly Link[] {
-  const text = full.replace(/^```[\s\S]*?^```/gm, '');
+function linksOf(page: string, markdown = readFileSync(join(root, page), 'utf8')): readonly Link[] {
+  const text = markdown.replace(/^```[\s\S]*?^```/gm, '');
   return [...text.matchAll(/\[([^\]]+)\]\(([^)\s]+)\)/g)]
     .map(([, text = '', target = '']) => ({ words: text, target }))
     .filter(({ target }) => !/^https?:/.test(target))
@@ -58,7 +58,7 @@ function isDead({ file, anchor }: Link): boolean {
 }
 
 /** Whether the link's code text names something that its file does not declare. */
-function misnames({ text, file }: Link): boolean {
+function isMisnamed({ text, file }: Link): boolean {
   const [, name] = /^`(\w+)`$/.exec(text) ?? [];
   if (name === undefined || !file.endsWith('.ts') || !existsSync(join(root, file))) return false;
   const declared = new RegExp(`\\b(function\\*?|const|class|interface|type) ${name}\\b`);
@@ -71,7 +71,7 @@ describe.each(pages)('%s', (page) => {
   });
 
   test('names only functions that exist in the linked files', () => {
-    expect(linksOf(page).filter(misnames)).toEqual([]);
+    expect(linksOf(page).filter(isMisnamed)).toEqual([]);
   });
 
   test('contains no local paths', () => {
@@ -84,8 +84,8 @@ describe.each(pages)('%s', (page) => {
 test('a dead link or a missing function name is detected', () => {
   const page = (text: string) => linksOf('docs/map.md', text);
   expect(page('[x](no-such-page.md) [y](semantics.md#no-such-heading)').every(isDead)).toBe(true);
-  expect(page('[`aply`](../src/model/relation/relation.ts)').every(misnames)).toBe(true);
-  expect(page('[`apply`](../src/model/relation/relation.ts)').some(misnames)).toBe(false);
+  expect(page('[`aply`](../src/model/relation/relation.ts)').every(isMisnamed)).toBe(true);
+  expect(page('[`apply`](../src/model/relation/relation.ts)').some(isMisnamed)).toBe(false);
 });
 
 test('the map links every folder of src, and their subfolders', () => {

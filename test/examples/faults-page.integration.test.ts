@@ -27,16 +27,20 @@ test('every field of every fault is in a row, with the faults that have it', () 
   const owners = new Map<string, string[]>();
   for (const [name, { fields }] of Object.entries(catalogue))
     for (const [key, { meaning, words }] of Object.entries(fields)) {
-      const legal =
+      const allowedValues =
         words === undefined ? '' : ` (${words.map((word) => `\`${word}\``).join(', ')})`;
-      const row = `\`${key}\`|${meaning}${legal}`;
+      const row = `\`${key}\`|${meaning}${allowedValues}`;
       owners.set(row, [...(owners.get(row) ?? []), name]);
     }
-  const named = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(', ');
+  const formatNames = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(', ');
   const rows = [...owners].map(([row, faults]) => {
     const [key = '', meaning = ''] = row.split('|');
     const others = all.filter((name) => !faults.includes(name));
-    return [key, faults.length > 10 ? `all but ${named(others)}` : named(faults), meaning];
+    return [
+      key,
+      faults.length > 10 ? `all but ${formatNames(others)}` : formatNames(faults),
+      meaning,
+    ];
   });
   expectGenerated(page, 'fields', markdownTable(['field', 'of', 'meaning'], rows));
 });

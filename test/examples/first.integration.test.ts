@@ -17,7 +17,7 @@ const lines: Readonly<Record<string, 0 | 1>> = {
 };
 
 /** The paragraphs that a page quotes: warnings, the properties, and the steps of the trace. */
-function quoted(printed: string): string {
+function quotedParagraphs(printed: string): string {
   const paragraphs = printed.split(/\n\n+/).map((item) => item.trimEnd());
   return paragraphs
     .filter((paragraph) => /^(?:Warning|property |Shortest counterexample| +1\.)/.test(paragraph))
@@ -29,7 +29,7 @@ test('the first system charges twice, and is fixed in two steps', async () => {
   for (const [line, expected] of Object.entries(lines)) {
     const { code, out } = await counterpoint(splitArguments(line));
     expect({ line, code }).toEqual({ line, code: expected });
-    text.push(`$ npx counterpoint ${line}\n\n${quoted(out)}\n`);
+    text.push(`$ npx counterpoint ${line}\n\n${quotedParagraphs(out)}\n`);
   }
   expectPinned(text.join('\n'), 'docs/examples/first.txt');
 });

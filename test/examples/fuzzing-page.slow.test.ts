@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 
 const page = 'docs/fuzzing.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 test('the property of the page is the one of the example', () => {

@@ -11,13 +11,16 @@ describe('docs/systems.md', () => {
 
   test('names every built-in system and variant', () => {
     const bases = builtIns.filter(({ name }) => !name.includes('/'));
-    const below = (prefix: string) => builtIns.filter(({ name }) => name.startsWith(`${prefix}/`));
+    const systemsUnder = (prefix: string) =>
+      builtIns.filter(({ name }) => name.startsWith(`${prefix}/`));
     const variants = (prefix: string, inherited: string) =>
-      below(prefix)
+      systemsUnder(prefix)
         .map((system) => {
-          const own = assumptions(system);
+          const systemAssumptions = assumptions(system);
           const name = `\`${system.name.slice(prefix.length)}\``;
-          return own === inherited ? name : `${name} (${own || 'defaults'})`;
+          return systemAssumptions === inherited
+            ? name
+            : `${name} (${systemAssumptions || 'defaults'})`;
         })
         .join(', ');
     const rows = bases.map((system) => [
@@ -27,7 +30,11 @@ describe('docs/systems.md', () => {
       variants(system.name, assumptions(system)),
     ]);
     rows.push(['`calibration/...`', 'Published models.', '', variants('calibration', '')]);
-    const listed = [...bases, ...bases.flatMap(({ name }) => below(name)), ...below('calibration')];
+    const listed = [
+      ...bases,
+      ...bases.flatMap(({ name }) => systemsUnder(name)),
+      ...systemsUnder('calibration'),
+    ];
     expect(listed).toHaveLength(builtIns.length);
     const head = ['name', 'description', 'timing and network', 'variants'];
     expectGenerated('docs/systems.md', 'systems', markdownTable(head, rows));
@@ -37,9 +44,9 @@ describe('docs/systems.md', () => {
 /** The timing and the network, omitting the values that the page lists as defaults. */
 function assumptions(system: BuiltIn): string {
   if (system.kind !== 'system') return 'abstract';
-  const defaultValue = ['asynchronous', 'unordered, loss, duplication'];
-  const own = [system.timing ?? 'asynchronous', network(system)];
-  return own.filter((part) => !defaultValue.includes(part)).join('; ');
+  const defaultAssumptions = ['asynchronous', 'unordered, loss, duplication'];
+  const systemAssumptions = [system.timing ?? 'asynchronous', network(system)];
+  return systemAssumptions.filter((part) => !defaultAssumptions.includes(part)).join('; ');
 }
 
 function network({ network: options = {} }: AnySystem): string {

@@ -11,20 +11,20 @@ import { expect } from 'vitest';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-function partOf(page: string, name: string) {
+function findSection(page: string, name: string) {
   const path = join(root, page);
-  const full = readFileSync(path, 'utf8');
-  const begin = `<!-- generated: ${name} -->\n`;
+  const content = readFileSync(path, 'utf8');
+  const startMarker = `<!-- generated: ${name} -->\n`;
   const end = '<!-- end of generated -->';
-  const from = full.indexOf(begin) + begin.length;
-  const to = full.indexOf(end, from);
-  expect(from >= begin.length && to >= from, `${page} has a part called ${name}`).toBe(true);
-  return { path, whole: full, from, to };
+  const from = content.indexOf(startMarker) + startMarker.length;
+  const to = content.indexOf(end, from);
+  expect(from >= startMarker.length && to >= from, `${page} has a part called ${name}`).toBe(true);
+  return { path, whole: content, from, to };
 }
 
 /** Expects the named generated section of the page to equal `text`. */
 export function expectGenerated(page: string, name: string, text: string): void {
-  const { path, whole, from, to } = partOf(page, name);
+  const { path, whole, from, to } = findSection(page, name);
   const created = `\n${text.trimEnd()}\n\n`;
   if (process.env.UPDATE_GOLDEN === '1' && whole.slice(from, to) !== created)
     writeFileSync(path, whole.slice(0, from) + created + whole.slice(to));

@@ -66,17 +66,17 @@ test('counts what a slot and a leader change cost, as the papers do (paxos-costs
 test('lists the outcome of each scenario: only a lost disk is outside the fault model', () => {
   const rows = Object.entries(system.scenarios ?? {}).map(([scenario, { description }]) => {
     const { verdict, outcome, reason, end, properties } = run(system, { seed: 1, scenario });
-    const isBeyond = scenario === 'storage-loss';
-    expect([scenario, verdict]).toEqual([scenario, isBeyond ? 'violated' : 'holds']);
+    const isBeyondFaultModel = scenario === 'storage-loss';
+    expect([scenario, verdict]).toEqual([scenario, isBeyondFaultModel ? 'violated' : 'holds']);
     const { applied } = end.observed as { readonly applied: Readonly<Record<string, string[]>> };
     const logs = Object.values(applied).toSorted((a, b) => b.length - a.length);
     const log = (logs[0] ?? []).map((command) => JSON.parse(command) ?? 'no-op');
-    const broken = properties.filter((property) => property.verdict === 'violated');
-    const ending =
-      broken.length === 0
+    const violations = properties.filter((property) => property.verdict === 'violated');
+    const outcomeText =
+      violations.length === 0
         ? (reason ?? outcome)
-        : `${broken.map(({ name }) => name).join(', ')} violated`;
-    return [`\`${scenario}\``, description, log.join(', ') || 'none', ending];
+        : `${violations.map(({ name }) => name).join(', ')} violated`;
+    return [`\`${scenario}\``, description, log.join(', ') || 'none', outcomeText];
   });
   const head = ['scenario', 'what happens', 'the longest log', 'how it ends'];
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
@@ -123,7 +123,7 @@ test('names the planted bugs, which test/bugs/multi-paxos.slow.test.ts has the c
 
 test('shows how a new leader adopts a vote that only one server has', () => {
   const text = story(run(system, { seed: 1, scenario: 'leader-crash-partial-2a', trace: true }));
-  const [first, last] = ['     400 ms', ' 930.093 ms'].map((when) => text.indexOf(`\n${when}`));
+  const [first, last] = ['     400 ms', ' 930.093 ms'].map((time) => text.indexOf(`\n${time}`));
   expect([first === -1, last === -1]).toEqual([false, false]);
   const part = text.slice((first ?? 0) + 1, last);
   // The vote of the dead leader's ballot is reported, proposed again and chosen.

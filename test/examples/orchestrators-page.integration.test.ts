@@ -11,10 +11,10 @@ import { orchestratorFigures } from '../../src/studies/orchestrators/orchestrato
 import { detectorNames } from '../../src/studies/orchestrators/orchestrator-page.ts';
 import { checksOf } from './check-table.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { blocksOf, commandsOf, readersFolder, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, runProgram } from './pages.ts';
 
 const page = 'docs/orchestrators.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 test.each([
@@ -43,7 +43,7 @@ test("the page lists the checker's verdicts on the orchestrator", () => {
 });
 
 /** The longest gap between two responses that ends after the given time. */
-function silenceIn(trace: ReturnType<typeof run>['trace'], afterMs = 0): number {
+function longestGapMs(trace: ReturnType<typeof run>['trace'], afterMs = 0): number {
   const responses = trace.flatMap(({ atUs = 0, effects }) =>
     effects.some((effect) => effect.type === 'mark' && effect.name === 'returned')
       ? [atUs / 1000]
@@ -67,7 +67,7 @@ test('the page says what the loss of the orchestrator stops', () => {
         returned,
         `${latency.meanMs?.toFixed(0)} ms`,
         `${latency.maxMs?.toFixed(0)} ms`,
-        `${silenceIn(trace).toFixed(0)} ms`,
+        `${longestGapMs(trace).toFixed(0)} ms`,
         metrics.ratios['bookings an order']?.toFixed(2) ?? '',
       ];
     }),
@@ -114,23 +114,23 @@ test('the page says how orchestrators differ when one fails', async () => {
     pause: 'leader paused for 0.5 s',
     cut: 'leader isolated for 0.5 s',
   };
-  const rows = faultCases.map((happening) => [
-    text[happening],
+  const rows = faultCases.map((faultCase) => [
+    text[faultCase],
     ...data.rows.map((row) => {
-      const found = row.happenings.find((candidate) => candidate.happening === happening);
+      const found = row.happenings.find((candidate) => candidate.happening === faultCase);
       if (found === undefined) return '';
       if (found.property !== null) return `violates *${found.property}*`;
       return found.silenceMs === null ? 'forever' : `${found.silenceMs.mean.toFixed(0)} ms`;
     }),
   ]);
-  const price = (name: 'messagesPerOrder' | 'forcedWritesPerOrder') =>
+  const costsOf = (name: 'messagesPerOrder' | 'forcedWritesPerOrder') =>
     data.rows.map((row) => row[name].mean.toFixed(0));
   const table = markdownTable(
     ['what happens', ...data.rows.map(({ way }) => way)],
     [
       ...rows,
-      ['messages per order', ...price('messagesPerOrder')],
-      ['forced writes per order', ...price('forcedWritesPerOrder')],
+      ['messages per order', ...costsOf('messagesPerOrder')],
+      ['forced writes per order', ...costsOf('forcedWritesPerOrder')],
       ['states of one order', ...data.rows.map(({ states }) => states)],
     ],
   );

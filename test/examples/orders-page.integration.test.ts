@@ -1,6 +1,6 @@
 // docs/orders.md: its statements on orchestrated orders match the current output.
 import { expect, test } from 'vitest';
-import { crashedEverywhere, observe } from '../patterns/order/locked.ts';
+import { crashAtEveryPoint, observe } from '../patterns/order/locked.ts';
 import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { commandsOf, runProgram } from './pages.ts';
@@ -10,7 +10,7 @@ const page = 'docs/orders.md';
 // The bounds are tested in test/patterns/order/orchestrated.integration.test.ts.
 test.skipIf(!isFull)('the page says how long units are locked', () => {
   const longest = (coordination: string, forMs?: number): string => {
-    const ms = Math.max(...crashedEverywhere({ coordination }, forMs).map((item) => item.lockedMs));
+    const ms = Math.max(...crashAtEveryPoint({ coordination }, forMs).map((item) => item.lockedMs));
     return ms === Number.POSITIVE_INFINITY ? 'forever' : `${ms.toFixed(0)} ms`;
   };
   const rows = ['central', 'raft', 'paxos', '2pc', '3pc'].map((coordination) => [

@@ -38,7 +38,7 @@ export function runProgram(text: readonly string[], program?: string): Promise<P
 }
 
 /** A git-ignored folder in the repository, so that files in it can import `counterpoint` by name. */
-export function readersFolder() {
+export function createUserFolder() {
   mkdirSync(join(root, 'report'), { recursive: true });
   const folder = mkdtempSync(join(root, 'report', 'reader-'));
   return {

@@ -4,7 +4,7 @@ import { fasterPaxosCommit, paxosCommit } from 'counterpoint/protocols';
 import { expect } from 'vitest';
 import { evaluate } from '../calibration/formula.ts';
 import costs from '../calibration/gray-lamport-costs.json' with { type: 'json' };
-import { faultless, marked, sent } from '../protocols/paxos-commit/measured.ts';
+import { markTimes, runFaultFree, sent } from '../protocols/paxos-commit/measured.ts';
 import { markdownTable } from './generated.ts';
 
 const protocols = [
@@ -28,8 +28,8 @@ export function placementsTable(): string {
         { n: 3, f: 1 },
         { n: 5, f: 2 },
       ].map((size) => {
-        const result = faultless(system, size, { placement });
-        const timed = faultless(system, size, { placement }, { d: 1, w: 0 });
+        const result = runFaultFree(system, size, { placement });
+        const timed = runFaultFree(system, size, { placement }, { d: 1, w: 0 });
         const row = costs.rows.find(({ n, f }) => n === size.n && f === size.f);
         const published =
           placement === 'apart'
@@ -39,7 +39,7 @@ export function placementsTable(): string {
         const { forced, unforced } = result.metrics.writes;
         if (published !== undefined) expect(messages).toBe(published[name]);
         expect(forced).toBe(row?.stableWrites[name]);
-        const delays = Math.max(...marked(timed, 'decided', /^p/));
+        const delays = Math.max(...markTimes(timed, 'decided', /^p/));
         return [
           `\`${system.name}\``,
           `\`${placement}\``,
@@ -65,7 +65,7 @@ export function stepsTable(): string {
   const size = { n: 5, f: 1 };
   const rows = protocols.flatMap(([name, system]) =>
     Object.entries(accountings).flatMap(([accounting, placement]) => {
-      const result = faultless(system, size, { placement });
+      const result = runFaultFree(system, size, { placement });
       const parts = types.map((type) => sent(result, type));
       const total = result.metrics.messages.sent;
       expect(parts.reduce((sum, part) => sum + part)).toBe(total);

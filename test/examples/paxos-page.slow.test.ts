@@ -53,16 +53,16 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
       readonly decided: Readonly<Record<string, string>>;
     };
     const values = [...new Set(Object.values(decided))].map((value) => JSON.parse(value));
-    const broken = result.properties.filter(({ verdict }) => verdict === 'violated');
+    const violations = result.properties.filter(({ verdict }) => verdict === 'violated');
     expect([scenario, result.verdict]).toEqual([
       scenario,
       scenario === 'storage-loss' ? 'violated' : 'holds',
     ]);
-    const ending =
-      broken.length === 0
+    const outcomeText =
+      violations.length === 0
         ? (result.reason ?? result.outcome)
-        : `${broken.map(({ name }) => name).join(', ')} violated`;
-    return [`\`${scenario}\``, description, values.join(' and ') || 'none', ending];
+        : `${violations.map(({ name }) => name).join(', ')} violated`;
+    return [`\`${scenario}\``, description, values.join(' and ') || 'none', outcomeText];
   });
   const head = ['scenario', 'what happens', 'learnt', 'how it ends'];
   expectGenerated(page, 'scenarios', markdownTable(head, rows));

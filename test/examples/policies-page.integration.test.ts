@@ -18,11 +18,11 @@ import { afterAll, expect, test } from 'vitest';
 import { isCalleeFailure, isRejection } from '../../src/patterns/resilience/policy.ts';
 import { presetRows, type Row } from '../patterns/resilience/preset-rows.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 
 const page = 'docs/policies.md';
 const readme = 'src/patterns/resilience/README.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 const files = new Map(
@@ -84,7 +84,7 @@ const catalogue: readonly (readonly [
   ['Rate limit', rateLimit({ every: constant(1) }), ['every'], 'limits calls per interval'],
 ];
 
-function shown(value: unknown): string {
+function formatValue(value: unknown): string {
   if (typeof value === 'function') return 'computed';
   if (value === undefined) return 'none';
   if (typeof value !== 'object' || value === null) return `\`${JSON.stringify(value)}\``;
@@ -108,7 +108,7 @@ test('the page has all policies with all their defaults', () => {
       .join(', ') || '',
     Object.entries(options)
       .filter(([name]) => !input.includes(name))
-      .map(([name, value]) => `\`${name}\` ${shown(value)}`)
+      .map(([name, value]) => `\`${name}\` ${formatValue(value)}`)
       .join('; '),
   ]);
   expectGenerated(
@@ -135,16 +135,16 @@ test('the page says what rejections mean for others', () => {
     ['timeout', 'timeout'],
     ['cancelled', 'any policy'],
   ] as const;
-  const again = (error: string) =>
+  const retryAdvice = (error: string) =>
     error === 'breaker-open' || error === 'cancelled'
       ? 'never'
       : isRejection(error)
         ? 'with `onRejection`'
         : 'yes';
-  const rows = rejections.map(([error, by]) => [
+  const rows = rejections.map(([error, rejectedBy]) => [
     `\`${error}\``,
-    by,
-    again(error),
+    rejectedBy,
+    retryAdvice(error),
     isCalleeFailure(error) ? 'counted' : 'ignored',
     isCalleeFailure(error) ? 'counted' : 'propagated',
     error === 'cancelled' ? 'never' : 'yes',
@@ -164,7 +164,7 @@ test('the page has the settings of other libraries', () => {
   const counterpart = (library: string, row: Row): string => {
     if ('none' in row) return row.none;
     const value = valueAt(library, row.here);
-    const setting = `\`${row.here}\`${value === undefined ? '' : ` ${shown(value)}`}`;
+    const setting = `\`${row.here}\`${value === undefined ? '' : ` ${formatValue(value)}`}`;
     return row.note === undefined ? setting : `${setting}; ${row.note}`;
   };
   const tables = Object.entries(presetRows).map(([library, policies]) => {

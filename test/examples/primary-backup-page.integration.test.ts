@@ -28,17 +28,17 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
   const rows = Object.entries(primaryBackup.scenarios ?? {}).map(([scenario, { description }]) => {
     const result = run(primaryBackup as AnySystem, { seed: 1, scenario });
     const { view } = result.end.observed as { readonly view: { readonly number: number } };
-    const broken = result.properties.filter(({ verdict }) => verdict === 'violated');
+    const violations = result.properties.filter(({ verdict }) => verdict === 'violated');
     expect([scenario, result.verdict]).toEqual([
       scenario,
       scenario === 'disk-loss' ? 'violated' : 'holds',
     ]);
     const { invoked, returned } = result.metrics.operations;
-    const ending =
-      broken.length === 0
+    const outcomeText =
+      violations.length === 0
         ? (result.reason ?? result.outcome)
-        : `${broken.map(({ name }) => name).join(', ')} violated`;
-    return [`\`${scenario}\``, description, view.number, invoked, returned, ending];
+        : `${violations.map(({ name }) => name).join(', ')} violated`;
+    return [`\`${scenario}\``, description, view.number, invoked, returned, outcomeText];
   });
   const head = ['scenario', 'what happens', 'views', 'asked', 'answered', 'how it ends'];
   expectGenerated(page, 'scenarios', markdownTable(head, rows));

@@ -13,7 +13,7 @@ const folderOf = (name: string): string => `${collection}/tree/83bbec4/${name}`;
 interface PublicWorkflow {
   readonly title: string;
   /** What the finding means to the people who use the workflow. */
-  readonly means: string;
+  readonly impact: string;
   readonly source: string;
   readonly file: string;
   /** The last step of the trace that shows it. */
@@ -23,7 +23,7 @@ interface PublicWorkflow {
 const workflows: readonly PublicWorkflow[] = [
   {
     title: 'An order saga',
-    means:
+    impact:
       'If reserving stock fails with an unexpected error, the customer has paid and gets no refund.',
     source:
       'aws-samples/aws-step-functions-long-lived-transactions/blob/5ca56b7/statemachine/llt.asl.yaml',
@@ -32,7 +32,7 @@ const workflows: readonly PublicWorkflow[] = [
   },
   {
     title: 'A travel saga',
-    means:
+    impact:
       'If the last text message fails, the trip has failed, and everything is booked and paid.',
     source: folderOf('saga-pattern-sam'),
     file: 'public/02-travel-saga.asl.json',
@@ -40,56 +40,56 @@ const workflows: readonly PublicWorkflow[] = [
   },
   {
     title: 'A semaphore',
-    means: 'If the work fails, its lock stays taken.',
+    impact: 'If the work fails, its lock stays taken.',
     source: folderOf('app-control-concurrency-with-dynamodb-tf'),
     file: 'public/04-semaphore.asl.json',
     last: 'Run Lambda Function With Controlled Concurrency fails',
   },
   {
     title: 'Power tuning of functions',
-    means: 'If publishing a version fails, the execution cleans up and reports success.',
+    impact: 'If publishing a version fails, the execution cleans up and reports success.',
     source: 'alexcasalboni/aws-lambda-power-tuning/blob/262ecc2/statemachine/statemachine.asl.json',
     file: 'public/07-lambda-power-tuning.asl.json',
     last: 'CleanUpOnError succeeds',
   },
   {
     title: 'An EMR job',
-    means: 'If a step fails, the cluster keeps running.',
+    impact: 'If a step fails, the cluster keeps running.',
     source: folderOf('manage-emr-job-cdk'),
     file: 'collection/manage-emr-job-cdk__statemachine.asl.json',
     last: 'Run first step fails, also on its 3 retries',
   },
   {
     title: 'A checkout',
-    means: 'If one response of the payment service is lost, the order waits forever.',
+    impact: 'If one response of the payment service is lost, the order waits forever.',
     source: folderOf('checkout-processing-workflow'),
     file: 'collection/checkout-processing-workflow__checkout_workflow.asl.json',
     last: 'Third Party Payment Service HTTPS Endpoint gets no response',
   },
   {
     title: 'Approvals by two people',
-    means: 'One person who does not respond blocks the workflow forever.',
+    impact: 'One person who does not respond blocks the workflow forever.',
     source: folderOf('parallel-human-approval'),
     file: 'collection/parallel-human-approval__StateMachine.asl.json',
     last: 'SNS Publish to Approver 1 gets no response',
   },
   {
     title: 'A catalogue of videos',
-    means: 'If one notification is lost, a video is never catalogued.',
+    impact: 'If one notification is lost, a video is never catalogued.',
     source: folderOf('sfn-rekognition-video-catalog-workflow'),
     file: 'collection/sfn-rekognition-video-catalog-workflow__statemachine.asl.json',
     last: 'Wait for ContentModeration Callback gets no response',
   },
   {
     title: 'Stock trading with an approval',
-    means: 'If nobody decides about a trade, it stays open forever.',
+    impact: 'If nobody decides about a trade, it stays open forever.',
     source: folderOf('lambda-orchestration-cdk'),
     file: 'collection/lambda-orchestration-cdk__statemachine.asl.json',
     last: 'Request Human Approval gets no response',
   },
   {
     title: 'Orders with checkpoints',
-    means: 'If the response about a payment is lost, the order waits forever.',
+    impact: 'If the response about a payment is lost, the order waits forever.',
     source: folderOf('selective-checkpointing'),
     file: 'collection/selective-checkpointing__statemachineParent.asl.json',
     last: 'Process Payment gets no response',
@@ -98,7 +98,7 @@ const workflows: readonly PublicWorkflow[] = [
 
 test.runIf(hasSharedData('workflows'))('the findings are those of the page', async () => {
   const rows: string[][] = [];
-  for (const { title, means, source, file, last } of workflows) {
+  for (const { title, impact: means, source, file, last } of workflows) {
     const [report] = await reportsOf(readFileSync(join(shared, file), 'utf8'), file);
     const { findings = [] } = report ?? {};
     const found = findings.find(({ story }) => story.at(-1) === last);

@@ -22,29 +22,29 @@ test('shows the current state diagrams', () => {
 });
 
 test('counts what a fault-free commit costs: 5N messages and 3N + 2 forces (Skeen 1982)', () => {
-  const [table, same] = [quorum, enhanced].map((system) =>
+  const [table, enhancedTable] = [quorum, enhanced].map((system) =>
     costsTable(system, (n) => [5 * n, 3 * n + 2]),
   );
-  expect(same).toBe(table);
+  expect(enhancedTable).toBe(table);
   expectGenerated(page, 'costs', table as string);
 });
 
 test('lists the outcome of each scenario', () => {
-  const beyond = ['duel', 'storage-loss'];
-  expectGenerated(page, 'scenarios', scenariosTable(quorum, beyond));
-  expectGenerated(page, 'enhanced scenarios', scenariosTable(enhanced, beyond));
+  const beyondFaultModel = ['duel', 'storage-loss'];
+  expectGenerated(page, 'scenarios', scenariosTable(quorum, beyondFaultModel));
+  expectGenerated(page, 'enhanced scenarios', scenariosTable(enhanced, beyondFaultModel));
 });
 
 test.skipIf(!isFull)("lists the checker's verdicts", () => {
-  const yes = (participants: number, elections: number) => ({
+  const allVoteYes = (participants: number, elections: number) => ({
     participants,
     elections,
     votes: 'yes',
   });
   const reliable = { loss: false, duplication: false };
   const table = checksTable([
-    [quorum, { parameters: { ...yes(2, 1), commitQuorum: 1 }, scope: { crashes: 0 } }],
-    [quorum, { parameters: yes(1, 2), scope: { crashes: 2 } }],
+    [quorum, { parameters: { ...allVoteYes(2, 1), commitQuorum: 1 }, scope: { crashes: 0 } }],
+    [quorum, { parameters: allVoteYes(1, 2), scope: { crashes: 2 } }],
     [
       quorum,
       {
@@ -53,8 +53,8 @@ test.skipIf(!isFull)("lists the checker's verdicts", () => {
         scope: { crashes: 0, partitions: 1, ...reliable },
       },
     ],
-    [quorum, { parameters: yes(1, 1), scope: { crashes: 1, diskLosses: 1 } }],
-    [enhanced, { parameters: yes(1, 2), scope: { crashes: 2 } }],
+    [quorum, { parameters: allVoteYes(1, 1), scope: { crashes: 1, diskLosses: 1 } }],
+    [enhanced, { parameters: allVoteYes(1, 2), scope: { crashes: 2 } }],
     [
       enhanced,
       {
@@ -63,7 +63,7 @@ test.skipIf(!isFull)("lists the checker's verdicts", () => {
         scope: { crashes: 1, ...reliable },
       },
     ],
-    [enhanced, { parameters: yes(1, 1), scope: { crashes: 1, diskLosses: 1 } }],
+    [enhanced, { parameters: allVoteYes(1, 1), scope: { crashes: 1, diskLosses: 1 } }],
   ]);
   expectGenerated(page, 'checks', table);
 });

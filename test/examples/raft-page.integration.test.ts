@@ -25,13 +25,21 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
         readonly leaders: Readonly<Record<string, string>>;
         readonly entries: object;
       };
-      const broken = properties.filter((property) => property.verdict === 'violated');
-      const ending =
-        broken.length === 0
+      const violations = properties.filter((property) => property.verdict === 'violated');
+      const outcomeText =
+        violations.length === 0
           ? (reason ?? outcome)
-          : `${broken.map(({ name }) => name).join(', ')} violated`;
-      const who = Object.entries(leaders).map(([term, server]) => `${server} in term ${term}`);
-      return [`\`${scenario}\``, description, who.join(', '), Object.keys(entries).length, ending];
+          : `${violations.map(({ name }) => name).join(', ')} violated`;
+      const leaderTerms = Object.entries(leaders).map(
+        ([term, server]) => `${server} in term ${term}`,
+      );
+      return [
+        `\`${scenario}\``,
+        description,
+        leaderTerms.join(', '),
+        Object.keys(entries).length,
+        outcomeText,
+      ];
     },
   );
   const head = ['scenario', 'what happens', 'leaders', 'entries applied', 'how it ends'];
@@ -40,7 +48,7 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
 
 test('counts what a command costs: 2(n - 1) messages and n forces (raft-costs.json)', () => {
   const rows = [1, 3, 5, 7].map((servers) => {
-    const [without, result] = [0, 1]
+    const [baseline, result] = [0, 1]
       .map((commands) =>
         run(raft, {
           seed: 1,
@@ -52,8 +60,8 @@ test('counts what a command costs: 2(n - 1) messages and n forces (raft-costs.js
         }),
       )
       .map(({ metrics }) => metrics);
-    const messages = (result?.messages.sent ?? 0) - (without?.messages.sent ?? 0) - 2;
-    const forced = (result?.writes.forced ?? 0) - (without?.writes.forced ?? 0);
+    const messages = (result?.messages.sent ?? 0) - (baseline?.messages.sent ?? 0) - 2;
+    const forced = (result?.writes.forced ?? 0) - (baseline?.writes.forced ?? 0);
     expect([messages, forced]).toEqual([2 * (servers - 1), servers]);
     return [servers, messages, forced, `${result?.operations.latency.maxMs} ms`];
   });
@@ -89,13 +97,21 @@ test('lists the outcome of each membership scenario: only lost disks are outside
       const voters = Object.values(applied).flatMap((entry) =>
         entry.voters === undefined ? [] : [entry.voters.map((set) => set.join(' ')).join(' / ')],
       );
-      const broken = properties.filter((property) => property.verdict === 'violated');
-      const ending =
-        broken.length === 0
+      const violations = properties.filter((property) => property.verdict === 'violated');
+      const outcomeText =
+        violations.length === 0
           ? (reason ?? outcome)
-          : `${broken.map(({ name }) => name).join(', ')} violated`;
-      const who = Object.entries(leaders).map(([term, server]) => `${server} in term ${term}`);
-      return [`\`${scenario}\``, description, who.join(', '), voters.join('; '), ending];
+          : `${violations.map(({ name }) => name).join(', ')} violated`;
+      const leaderTerms = Object.entries(leaders).map(
+        ([term, server]) => `${server} in term ${term}`,
+      );
+      return [
+        `\`${scenario}\``,
+        description,
+        leaderTerms.join(', '),
+        voters.join('; '),
+        outcomeText,
+      ];
     },
   );
   const head = ['scenario', 'what happens', 'leaders', 'who votes then', 'how it ends'];

@@ -13,9 +13,9 @@ const npmLines = (file: string): readonly string[] =>
 
 test('its commands are those of README.md, which run in a test of their own', () => {
   const english = commandsOf('README.md').map((line) => line.replace(/ {2,}.*/, ''));
-  const own = commandsOf(page).map((line) => line.replace(/ {2,}.*/, ''));
-  expect(own.length).toBeGreaterThan(0);
-  expect(english).toEqual(expect.arrayContaining(own));
+  const chinese = commandsOf(page).map((line) => line.replace(/ {2,}.*/, ''));
+  expect(chinese.length).toBeGreaterThan(0);
+  expect(english).toEqual(expect.arrayContaining(chinese));
   expect(npmLines(page)).toEqual(npmLines('README.md'));
 });
 
@@ -29,8 +29,8 @@ test('its charts are studies of the command', () => {
 
 test('its glossary has the terms of docs/terms.md, in their order', () => {
   const terms = [...text('docs/terms.md').matchAll(/^\| ([^|]+) \|/gm)].map(([, term]) => term);
-  const own = [...text(page).matchAll(/^\| [^|]+ \| ([^|]+) \| [^|]+ \|$/gm)].map(
+  const chinese = [...text(page).matchAll(/^\| [^|]+ \| ([^|]+) \| [^|]+ \|$/gm)].map(
     ([, term]) => term,
   );
-  expect(own.slice(own.indexOf('English') + 1)).toEqual(terms.slice(1));
+  expect(chinese.slice(chinese.indexOf('English') + 1)).toEqual(terms.slice(1));
 });

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { type AnySystem, check, reachable, type View, variant } from 'counterpoint';
 import { afterAll, expect, test } from 'vitest';
 import { system } from '../../docs/examples/saga.ts';
-import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 
 const page = 'docs/saga.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 const example = (name: string) => readFileSync(join(root, 'docs/examples', name), 'utf8');
 
@@ -27,8 +27,8 @@ test('the commands succeed, except for the dual write, and print what the page s
 });
 
 test('without the catcher of unknown outcomes a paid order is released, and the short trace has the timeout', async () => {
-  const careless = example('saga.ts').replace(/^.*\.catch\('outcome-unknown'.*\n/m, '');
-  const { code, printed } = await runProgram(['check', folder.file('careless.ts', careless)]);
+  const withoutCatch = example('saga.ts').replace(/^.*\.catch\('outcome-unknown'.*\n/m, '');
+  const { code, printed } = await runProgram(['check', folder.file('careless.ts', withoutCatch)]);
   expect(code).toBe(1);
   expect(printed).toMatch(/a released order is not charged +in every state +violated/);
   expect(printed).toContain('moments without a fault');

@@ -41,13 +41,14 @@ test('the page lists the outcome of each scenario', () => {
   const rows = Object.entries(serviceSystem.scenarios ?? {}).map(([scenario, { description }]) => {
     const { metrics, outcome, reason, properties } = run(serviceSystem, { seed: 1, scenario });
     const { arrived, returned, errors, attempts, latency } = metrics.operations;
-    const broken = properties.filter(({ verdict }) => verdict === 'violated');
-    expect(broken.map(({ name }) => name)).toEqual(
+    const violations = properties.filter(({ verdict }) => verdict === 'violated');
+    expect(violations.map(({ name }) => name)).toEqual(
       scenario === 'retries-without-keys' ? ['one effect a key'] : [],
     );
-    const ending = broken.length === 0 ? (reason ?? outcome) : `${broken[0]?.name} violated`;
+    const outcomeText =
+      violations.length === 0 ? (reason ?? outcome) : `${violations[0]?.name} violated`;
     const counts = [arrived, returned, errors, attempts];
-    return [`\`${scenario}\``, description, ...counts, `${latency.maxMs} ms`, ending];
+    return [`\`${scenario}\``, description, ...counts, `${latency.maxMs} ms`, outcomeText];
   });
   const head = ['scenario', 'what happens', 'calls', 'answered', 'failed', 'attempts'];
   expectGenerated(page, 'scenarios', markdownTable([...head, 'slowest', 'how it ends'], rows));

@@ -21,7 +21,9 @@ export function stateDiagram(machine: AnyStateMachine): string {
         const [target] = transition.target ?? [];
         if (target === undefined) continue;
         const label = [causeOf(transition), guardOf(transition)].filter((part) => part !== '');
-        lines.push(`${indent}${nameOf(child)} --> ${nameOf(target)}${colon(label.join(' '))}`);
+        lines.push(
+          `${indent}${nameOf(child)} --> ${nameOf(target)}${labelSuffix(label.join(' '))}`,
+        );
       }
   };
   visit(machine.root as AnyStateNode, '  ');
@@ -100,6 +102,6 @@ function nameOf(node: AnyStateNode): string {
   return node.path.join('_');
 }
 
-function colon(label: string): string {
+function labelSuffix(label: string): string {
   return label === '' ? '' : `: ${label}`;
 }

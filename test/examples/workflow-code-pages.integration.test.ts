@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { verifyWorkflow } from '../../src/cli/vitest/matchers.ts';
-import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 
 const [functions, temporal] = ['docs/async-functions.md', 'docs/temporal.md'];
 const example = (file: string): string => readFileSync(join(root, 'docs/examples', file), 'utf8');
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 test.each([

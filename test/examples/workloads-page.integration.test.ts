@@ -4,10 +4,10 @@ import { readWorkload } from 'counterpoint/files';
 import { serviceSystem } from 'counterpoint/patterns';
 import { afterAll, describe, expect, test } from 'vitest';
 import { counterpoint, splitArguments } from '../cli/terminal.ts';
-import { blocksOf, commandsOf, readersFolder, root } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root } from './pages.ts';
 
 const page = 'docs/workloads.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 const names = ['workload.json', 'mix.json', 'operations.json', 'two-calls.json'];
@@ -35,9 +35,9 @@ describe('the commands of the page', () => {
   test('are not empty', () => expect(commands.length).toBe(4));
 
   test.each(commands)('%s', async (line) => {
-    let typed = line;
-    for (const [name, file] of files) typed = typed.replace(` ${name}`, ` ${file}`);
-    const { code, err } = await counterpoint(splitArguments(typed), { cwd: root });
+    let argv = line;
+    for (const [name, file] of files) argv = argv.replace(` ${name}`, ` ${file}`);
+    const { code, err } = await counterpoint(splitArguments(argv), { cwd: root });
     expect({ code, err }).toMatchObject({ code: 0 });
   });
 });

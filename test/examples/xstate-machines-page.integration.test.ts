@@ -5,10 +5,10 @@ import { afterAll, expect, test } from 'vitest';
 import samples from '../../docs/examples/checkout.samples.ts';
 import { checkout } from '../../docs/examples/checkout.ts';
 import { verifyWorkflow } from '../../src/cli/vitest/matchers.ts';
-import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.ts';
+import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 
 const page = 'docs/xstate-machines.md';
-const folder = readersFolder();
+const folder = createUserFolder();
 afterAll(() => folder.remove());
 const [findings = '', exported = '', , system = ''] = commandsOf(page);
 

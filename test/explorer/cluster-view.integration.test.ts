@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { launchBrowser, newPage, patience } from '../browser.ts';
+import { launchBrowser, newPage, pollOptions } from '../browser.ts';
 import { counterpoint, folderWith } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
 
@@ -13,9 +13,9 @@ const nodesIn = (page: Page, state: string) => page.locator(`.stage [data-state=
 const status = (page: Page) => page.locator('.view .status').innerText();
 const committed = (page: Page, server: string) =>
   page.locator(`[data-row=${server}] .cell:not(.pending) span`).allTextContents();
-const shown = (page: Page) => page.locator('.view .nodes').innerText();
+const nodesText = (page: Page) => page.locator('.view .nodes').innerText();
 
-const locks = (page: Page) => page.locator('[data-field=locks]').count();
+const lockCount = (page: Page) => page.locator('[data-field=locks]').count();
 
 /** Ten animation frames of Playwright's clock. */
 const sliceMs = 160;
@@ -39,7 +39,7 @@ async function stepUntil(page: Page, condition: () => Promise<boolean>): Promise
   while (!(await condition())) {
     const before = await page.locator('#position').textContent();
     await press(page, 'Next step');
-    await expect.poll(() => page.locator('#position').textContent(), patience).not.toBe(before);
+    await expect.poll(() => page.locator('#position').textContent(), pollOptions).not.toBe(before);
   }
 }
 
@@ -55,7 +55,10 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     folder.remove();
   });
 
-  async function open(url: string, options: Parameters<Browser['newPage']>[0] = {}): Promise<Page> {
+  async function openPage(
+    url: string,
+    options: Parameters<Browser['newPage']>[0] = {},
+  ): Promise<Page> {
     const page = await newPage(browser, errors, options);
     // The clock is paused unless a test advances it, so each click lands at the same step of the run.
     await page.clock.install({ time: 0 });
@@ -76,15 +79,15 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
   async function expectLinkToOpen(page: Page): Promise<void> {
     await press(page, 'Copy link');
     const url = await page.getByRole('link', { name: 'Link to this run' }).getAttribute('href');
-    const fresh = await open(url ?? '');
-    expect(await shown(fresh)).toBe(await shown(page));
+    const fresh = await openPage(url ?? '');
+    expect(await nodesText(fresh)).toBe(await nodesText(page));
     expect(await status(fresh)).toBe(await status(page));
     await fresh.close();
     expect(errors).toEqual([]);
   }
 
   test('Raft commits a command, survives the crash of its leader, converges, and is rewound', async () => {
-    const page = await open(await explore('raft', 'commands=1'));
+    const page = await openPage(await explore('raft', 'commands=1'));
     await playUntilStatus(page, 'Settled');
     const leader = (await nodesIn(page, 'leader').getAttribute('data-node')) ?? '';
     expect(await committed(page, leader)).toEqual(['no-op', 'c1.1']);
@@ -100,35 +103,35 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     await press(page, 'Pause');
     await expectLinkToOpen(page);
 
-    const end = await shown(page);
+    const end = await nodesText(page);
     await page.getByLabel('Time', { exact: true }).fill('300000');
-    await expect.poll(() => committed(page, leader), patience).toEqual(['no-op']);
+    await expect.poll(() => committed(page, leader), pollOptions).toEqual(['no-op']);
     expect(await nodesIn(page, 'leader').getAttribute('data-node')).toBe(leader);
     await press(page, 'Go to end');
-    await expect.poll(() => shown(page), patience).toBe(end);
+    await expect.poll(() => nodesText(page), pollOptions).toBe(end);
     await page.close();
   });
 
   test('two-phase commit blocks while its coordinator is cut off, and ends when the links heal', async () => {
-    const page = await open(await explore('two-phase-commit', 'votes=yes'));
+    const page = await openPage(await explore('two-phase-commit', 'votes=yes'));
     await stepUntil(page, async () => (await nodesIn(page, 'prepared').count()) === 3);
     await press(page, 'Isolate coordinator');
     await playUntil(page, async () => (await nodesIn(page, 'aborting').count()) === 1);
     expect(await status(page)).toMatch(/^Blocked: p1, p2, p3 are in doubt/);
-    expect(await locks(page)).toBe(3);
+    expect(await lockCount(page)).toBe(3);
     await expectLinkToOpen(page);
     await press(page, 'Heal all links');
     // The locks are held until a retransmission arrives.
-    await expect.poll(() => status(page), patience).toMatch(/^Not settled/);
-    expect(await locks(page)).toBe(3);
+    await expect.poll(() => status(page), pollOptions).toMatch(/^Not settled/);
+    expect(await lockCount(page)).toBe(3);
     await playUntilStatus(page, 'Settled');
-    expect(await locks(page)).toBe(0);
+    expect(await lockCount(page)).toBe(0);
     expect(await nodesIn(page, 'aborted').count()).toBe(3);
     await page.close();
   });
 
   test('three-phase commit diverges under a partition, and playback pauses there', async () => {
-    const page = await open(await explore('three-phase-commit', 'votes=yes'));
+    const page = await openPage(await explore('three-phase-commit', 'votes=yes'));
     await stepUntil(page, async () => (await nodesIn(page, 'committable').count()) === 1);
     await press(
       page,
@@ -144,7 +147,7 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
 
   test('is used by keyboard on a phone with reduced motion, and changes parameters and rules', async () => {
     const url = await explore('raft', 'commands=1');
-    const page = await open(url, {
+    const page = await openPage(url, {
       viewport: { width: 400, height: 800 },
       reducedMotion: 'reduce',
     });
@@ -161,10 +164,10 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
 
     const messages = page.locator('.stage .message');
     await stepUntil(page, async () => (await messages.count()) === 4);
-    const place = await messages.last().getAttribute('transform');
+    const position = await messages.last().getAttribute('transform');
     await messages.first().press('Enter');
-    await expect.poll(() => messages.count(), patience).toBe(3);
-    expect(await messages.last().getAttribute('transform')).toBe(place);
+    await expect.poll(() => messages.count(), pollOptions).toBe(3);
+    expect(await messages.last().getAttribute('transform')).toBe(position);
     await page.locator('[data-link="s1 s2"]').press('Enter');
     await page.locator('.link.cut').waitFor({ state: 'attached' });
     await page.locator('.stage [data-node=s2]').press(' ');

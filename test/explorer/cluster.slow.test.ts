@@ -12,7 +12,7 @@ import { raft, raftOverSet, twoPhaseCommit } from '../../src/protocols/index.ts'
 import { sampled } from '../sizes.ts';
 
 /** Uses a handler as the view does. */
-function viewer(system: AnySystem, options?: ClusterOptions) {
+function createViewer(system: AnySystem, options?: ClusterOptions) {
   const handle = clusterHandler(system, options);
   let response = handle({ type: 'frames' });
   const frame = (): Frame => response.frames.find(({ step }) => step === response.step) as Frame;
@@ -52,7 +52,7 @@ const logOf = ({ nodes }: Frame, id: string) =>
 
 describe('a run of Raft', () => {
   test('has the decisions of the simulator, and shows both leaders while one is cut off', () => {
-    const view = viewer(raft, { scenario: 'leader-cut-off', atMs: 1000 });
+    const view = createViewer(raft, { scenario: 'leader-cut-off', atMs: 1000 });
     const simulated = run(raft, {
       seed: 1,
       scenario: 'leader-cut-off',
@@ -65,7 +65,7 @@ describe('a run of Raft', () => {
   });
 
   test('with every kind of intervention replays, and continues alike when it is opened again', () => {
-    const view = viewer(raft);
+    const view = createViewer(raft);
     view.playTo(1000);
     view.act({ type: 'request', process: 'c1' });
     view.playTo(1001);
@@ -82,18 +82,18 @@ describe('a run of Raft', () => {
     view.playTo(2500);
     expect(logOf(view.frame(), leader)).toEqual(['no-op', 'c1.1', 'c1.2', 'no-op', 'c1.3']);
     expect(replay(raft, view.file())).toMatchObject({ same: true, violated: [] });
-    const again = viewer(raft, { file: view.file(), atMs: 2500 });
-    expect(again.frame()).toEqual(view.frame());
-    for (const one of [view, again]) one.playTo(2800);
-    expect(again.file().decisions).toEqual(view.file().decisions);
+    const reopened = createViewer(raft, { file: view.file(), atMs: 2500 });
+    expect(reopened.frame()).toEqual(view.frame());
+    for (const one of [view, reopened]) one.playTo(2800);
+    expect(reopened.file().decisions).toEqual(view.file().decisions);
   });
 
   test('without the rule of Figure 8 is violated, and its file says which rule is off', () => {
     const parameters = { disable: 'current-term-commit' };
-    const view = viewer(raft, { scenario: 'figure-8', parameters, atMs: 600 });
+    const view = createViewer(raft, { scenario: 'figure-8', parameters, atMs: 600 });
     expect(view.frame().status.words).toContain('leader completeness');
     expect(replay(raft, view.file()).violated).toContain('leader completeness');
-    expect(viewer(raft, { scenario: 'figure-8', atMs: 600 }).frame().status.kind).not.toBe(
+    expect(createViewer(raft, { scenario: 'figure-8', atMs: 600 }).frame().status.kind).not.toBe(
       'violated',
     );
   });
@@ -115,7 +115,7 @@ describe('a counterexample', () => {
   test('pauses at its violation, and the simulator continues it', () => {
     const parameters = { disable: 'one-vote-per-term', terms: 1, standing: '', commands: 0 };
     const file = fileOf(check(raftOverSet, { parameters, properties: ['election safety'] }));
-    const view = viewer(raftOverSet, { file });
+    const view = createViewer(raftOverSet, { file });
     const breakpoints = view.response().frames.filter(({ isBreakpoint }) => isBreakpoint);
     expect(breakpoints.map(({ step }) => step)).toEqual([file.decisions.length]);
     expect(leaders(breakpoints[0] as Frame)).toHaveLength(2);
@@ -132,15 +132,15 @@ describe('a counterexample', () => {
       properties: ['AC5 termination'],
     };
     const file = fileOf(check(twoPhaseCommit, config));
-    const { frames } = viewer(twoPhaseCommit, { file }).response();
+    const { frames } = createViewer(twoPhaseCommit, { file }).response();
     expect(frames.at(-1)?.status.words).toMatch(/^Violated: AC5 termination/);
   });
 });
 
 test('an order in progress is not blocked, and a system without a display shows its disk', () => {
-  const order = viewer(builtInSystem('order') as AnySystem, { scenario: 'done', atMs: 45 });
+  const order = createViewer(builtInSystem('order') as AnySystem, { scenario: 'done', atMs: 45 });
   expect(order.frame().status.kind).toBe('open');
-  const bank = viewer(payment as AnySystem, { atMs: 20 })
+  const bank = createViewer(payment as AnySystem, { atMs: 20 })
     .frame()
     .nodes.find(({ id }) => id === 'bank');
   expect(bank?.disk).toMatchObject([{ text: expect.stringContaining('charge'), isPending: false }]);
@@ -176,7 +176,7 @@ const systems = builtInSystems().flatMap((system) =>
 test.each(sampled(systems, 4))('%s plays, survives a crash and a restart, and replays', (name) => {
   const system = builtInSystem(name) as AnySystem;
   for (const scenario of [undefined, Object.keys(system.scenarios ?? {})[0]]) {
-    const view = viewer(system, { scenario });
+    const view = createViewer(system, { scenario });
     const node = view.frame().nodes[0]?.id ?? '';
     view.playTo(15);
     view.act({ type: 'crash', node });

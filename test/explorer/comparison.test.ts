@@ -10,7 +10,7 @@ import { paxos, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { counterpoint, folderWith } from '../cli/terminal.ts';
 import { expectWellFormed } from '../reports/well-formed.ts';
 
-const ran = (scenario: string, seed = 1): RunFile =>
+const runScenario = (scenario: string, seed = 1): RunFile =>
   runFileOf(
     run(twoPhaseCommit, {
       seed,
@@ -19,65 +19,70 @@ const ran = (scenario: string, seed = 1): RunFile =>
       parameters: { participants: 2 },
     }),
   );
-const [calm, crash] = [ran('fault-free'), ran('coordinator-crash')];
-const beside = (one: RunFile, other: RunFile) => {
+const [faultFree, crash] = [runScenario('fault-free'), runScenario('coordinator-crash')];
+const compareRuns = (one: RunFile, other: RunFile) => {
   const session = withComparison(openFile(twoPhaseCommit, one), other, 'other.jsonl');
   return [session, session.other?.session ?? session] as const;
 };
-const folder = folderWith({ 'calm.jsonl': runFileText(calm), 'crash.jsonl': runFileText(crash) });
+const folder = folderWith({
+  'calm.jsonl': runFileText(faultFree),
+  'crash.jsonl': runFileText(crash),
+});
 afterAll(() => folder.remove());
 
 describe('two runs of two-phase commit', () => {
   test('first diverge where the coordinator crashes', () => {
-    const [here, existing] = beside(calm, crash);
-    const { same, here: one, there: other } = comparisonOf(here, existing);
-    expect(calm.decisions.slice(0, same)).toEqual(crash.decisions.slice(0, same));
+    const [left, right] = compareRuns(faultFree, crash);
+    const { same, here: one, there: other } = comparisonOf(left, right);
+    expect(faultFree.decisions.slice(0, same)).toEqual(crash.decisions.slice(0, same));
     expect(one).toBe('coordinator: the write of commit (notify p1 and p2) completes');
     expect(other).toContain('before it sends COMMIT to p1');
-    const differing = (step: number) =>
-      nodesAfter(here, existing, step).flatMap(({ node, differs }) => (differs ? [node] : []));
-    expect(differing(same)).toEqual([]);
-    expect(differing(same + 1)).toEqual(['coordinator']);
-    expect(differing(1000)).toEqual(['coordinator', 'p1', 'p2']);
+    const differencesAt = (step: number) =>
+      nodesAfter(left, right, step).flatMap(({ node, differs }) => (differs ? [node] : []));
+    expect(differencesAt(same)).toEqual([]);
+    expect(differencesAt(same + 1)).toEqual(['coordinator']);
+    expect(differencesAt(1000)).toEqual(['coordinator', 'p1', 'p2']);
   });
 
   test('do not diverge if they are equal, or if one is a prefix of the other', () => {
-    expect(comparisonOf(...beside(calm, calm)).sentence).toBe('Both runs take the same steps.');
-    const [full] = beside(calm, calm);
+    expect(comparisonOf(...compareRuns(faultFree, faultFree)).sentence).toBe(
+      'Both runs take the same steps.',
+    );
+    const [full] = compareRuns(faultFree, faultFree);
     const part = { ...full, path: full.path.slice(0, 5) };
     expect(comparisonOf(part, full).sentence).toContain('then this run ends');
     expect(comparisonOf(full, part).sentence).toContain('then the other run ends');
   });
 
   test('are drawn identically up to the first difference, which is at the same height in both', () => {
-    const [session] = beside(calm, crash);
+    const [session] = compareRuns(faultFree, crash);
     const controller = new SessionController(session);
-    const drawn = [controller.compared('here'), controller.compared('there')];
-    const lines = drawn.map((svg) => {
+    const svgs = [controller.comparisonDiagram('here'), controller.comparisonDiagram('there')];
+    const lines = svgs.map((svg) => {
       expectWellFormed(svg);
       return /<line x1="[\d.]+" x2="[\d.]+" y1="([\d.]+)"[^>]*class="difference"/.exec(svg)?.[1];
     });
     expect(lines[0]).toBeDefined();
     expect(lines[0]).toBe(lines[1]);
-    const above = drawn.map((svg) =>
+    const sharedLabels = svgs.map((svg) =>
       [...svg.matchAll(/<text x="56" y="([\d.]+)"[^>]*>([^<]*)/g)]
         .filter(([, y]) => Number(y) < Number(lines[0]))
-        .map(([, y, when]) => [y, when]),
+        .map(([, y, time]) => [y, time]),
     );
-    expect(above[0]?.length).toBeGreaterThan(2);
-    expect(above[0]).toEqual(above[1]);
+    expect(sharedLabels[0]?.length).toBeGreaterThan(2);
+    expect(sharedLabels[0]).toEqual(sharedLabels[1]);
   });
 });
 
 test('a run of another system is rejected', () => {
   const other = runFileOf(run(paxos, { seed: 1, trace: true }));
-  expect(() => beside(calm, other)).toThrow('other.jsonl is a run of "paxos"');
+  expect(() => compareRuns(faultFree, other)).toThrow('other.jsonl is a run of "paxos"');
 });
 
 test('a page takes the text of a run file, and rejects others', () => {
-  const controller = new SessionController(openFile(twoPhaseCommit, calm));
+  const controller = new SessionController(openFile(twoPhaseCommit, faultFree));
   const compare = (text: string) =>
-    controller.act('compare', {
+    controller.dispatch('compare', {
       version: controller.finding().version,
       run: text,
       name: '<b>x</b>.jsonl',
@@ -86,7 +91,7 @@ test('a page takes the text of a run file, and rejects others', () => {
   expect(() => compare(`${runFileText(crash)}x`)).toThrow('is not a run file');
   const { comparison } = compare(runFileText(crash));
   expect(comparison?.name).toBe('<b>x</b>.jsonl');
-  expect(controller.compared('there')).toContain('&lt;b&gt;x');
+  expect(controller.comparisonDiagram('there')).toContain('&lt;b&gt;x');
 });
 
 test('replay --against prints the comparison as text and as JSON', async () => {
@@ -102,6 +107,6 @@ test('replay --against prints the comparison as text and as JSON', async () => {
     there: 'prepared',
   });
   writeFileSync(folder.file('broken.jsonl'), 'x');
-  const wrong = [...line.slice(0, 3), 'broken.jsonl'];
-  expect((await counterpoint(wrong, { cwd: folder.path })).code).toBe(2);
+  const invalidArgs = [...line.slice(0, 3), 'broken.jsonl'];
+  expect((await counterpoint(invalidArgs, { cwd: folder.path })).code).toBe(2);
 });

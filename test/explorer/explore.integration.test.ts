@@ -14,7 +14,7 @@ const folder = folderWith({
 afterAll(() => folder.remove());
 
 /** Starts the command, inspects what it serves, and sends Ctrl-C. */
-async function served(line: string) {
+async function serveAndInspect(line: string) {
   let interrupt = (): void => {};
   let printed = (_: string): void => {};
   const out = new Promise<string>((resolve) => {
@@ -56,7 +56,7 @@ test('the command of the manual that disables a rule finds the violation of Figu
 
 describe('explore', () => {
   test('prints the URL, serves the system until Ctrl-C, and exits 0', async () => {
-    const { early, url, state, saved, code } = await served(
+    const { early, url, state, saved, code } = await serveAndInspect(
       'two-phase-commit --set participants=2 --timing synchronous --scope crashes=2',
     );
     expect(early).toMatch(/^two-phase-commit is at http:\/\/127\.0\.0\.1:\d+\/\n$/);
@@ -76,14 +76,14 @@ describe('explore', () => {
   test("begins with a run file, also of a user's module", async () => {
     const line = 'run good.ts --seed 1 --trace run.jsonl';
     expect((await counterpoint(splitArguments(line), { cwd: folder.path })).code).toBe(0);
-    const { state } = await served('run.jsonl');
+    const { state } = await serveAndInspect('run.jsonl');
     expect(state).toMatchObject({ system: 'two-phase-commit/mine', origin: { kind: 'run' } });
     const lines = readFileSync(folder.file('run.jsonl'), 'utf8').trim().split('\n');
     expect(state.last).toBe(lines.length - 2);
   });
 
   test('saves a file that `replay` reads and describes correctly', async () => {
-    const { saved } = await served('good.ts');
+    const { saved } = await serveAndInspect('good.ts');
     folder.write('saved.jsonl', saved);
     const { code, out } = await counterpoint(['replay', 'saved.jsonl'], { cwd: folder.path });
     expect(code).toBe(0);

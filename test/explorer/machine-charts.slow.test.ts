@@ -51,11 +51,12 @@ describe('live states', () => {
       const instance = instantiate(system);
       const { state } = initialState(instance);
       for (const definition of instance.nodes)
-        for (const { address, state: own } of state.nodes[definition.index]?.running ?? []) {
+        for (const { address, state: processState } of state.nodes[definition.index]?.running ??
+          []) {
           const { machine } = definitionOf(definition, address).stepper;
           const ids = machineChart('', [machine]).states.flatMap(idsOf);
           expect(ids).toEqual(
-            expect.arrayContaining([...activeStates(machine, own.snapshot.value)]),
+            expect.arrayContaining([...activeStates(machine, processState.snapshot.value)]),
           );
           processes++;
         }

@@ -10,13 +10,13 @@ import { runFileText } from '../../src/cli/files/run-file.ts';
 import { replay, run, runFileOf } from '../../src/index.ts';
 import { builtInSystem, builtInSystems } from '../../src/patterns/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
-import { launchBrowser, newPage, patience } from '../browser.ts';
+import { decodeRunLink, linkOf } from '../../src/reports/page/run-link.ts';
+import { launchBrowser, newPage, pollOptions } from '../browser.ts';
 import { counterpoint, folderWith, modules, root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
 import { sampled } from '../sizes.ts';
 
-const isThere = hasTool('chromium');
+const hasChromium = hasTool('chromium');
 
 const order = readFileSync(join(root, 'docs/examples/order.asl.json'), 'utf8');
 const folder = folderWith({ 'good.ts': modules.good, 'order.asl.json': order });
@@ -30,12 +30,12 @@ describe('a link', () => {
     expect(link).toMatch(/^[\w-]+$/);
     expect(link.length).toBeLessThan(2000);
     const { module: _, ...header } = file.header;
-    expect(await linkedRun(link, 'two-phase-commit')).toEqual({ ...file, header });
-    expect(replay(twoPhaseCommit, await linkedRun(link, 'two-phase-commit')).same).toBe(true);
+    expect(await decodeRunLink(link, 'two-phase-commit')).toEqual({ ...file, header });
+    expect(replay(twoPhaseCommit, await decodeRunLink(link, 'two-phase-commit')).same).toBe(true);
   });
 
   test.each(['', 'abcd', 'Ü'])('that is damaged (%j) is rejected', async (link) => {
-    await expect(linkedRun(link, 'x')).rejects.toThrow('the link is damaged');
+    await expect(decodeRunLink(link, 'x')).rejects.toThrow('the link is damaged');
   });
 });
 
@@ -58,7 +58,7 @@ test.each([
   expect(err).toContain(text);
 });
 
-describe.skipIf(!isThere)('in a browser', () => {
+describe.skipIf(!hasChromium)('in a browser', () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await launchBrowser();
@@ -66,7 +66,7 @@ describe.skipIf(!isThere)('in a browser', () => {
   afterAll(() => browser.close());
 
   /** Opens a URL. `problems` collects the page's errors and network requests. */
-  async function opened(url: string, problems: string[]): Promise<Page> {
+  async function openPage(url: string, problems: string[]): Promise<Page> {
     const page = await newPage(browser, problems);
     await page.goto(url);
     await page.locator('#position', { hasText: 'step' }).waitFor();
@@ -77,7 +77,7 @@ describe.skipIf(!isThere)('in a browser', () => {
     const line = ['explore', 'order.asl.json', '--out', 'order.html'];
     expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     const problems: string[] = [];
-    const page = await opened(pathToFileURL(folder.file('order.html')).href, problems);
+    const page = await openPage(pathToFileURL(folder.file('order.html')).href, problems);
     await page.locator('#random').click();
     await page.locator('#position', { hasText: 'step 1 of' }).waitFor();
     expect(await page.locator('#nodes').innerText()).toContain('AwaitPacking');
@@ -93,7 +93,7 @@ describe.skipIf(!isThere)('in a browser', () => {
     const link = await linkOf(runFileOf(run(system, { seed: 1, parameters, trace: true })));
     const problems: string[] = [];
     const address = `${pathToFileURL(folder.file('orders.html')).href}#run=${link}`;
-    const page = await opened(address, problems);
+    const page = await openPage(address, problems);
     await page.locator('#nodes [data-node=stock] .chart-of').click();
     expect(await page.locator('#live').innerText()).toMatch(/^stock/);
     expect(await page.locator('#chart .live').count()).toBeGreaterThan(0);
@@ -106,7 +106,7 @@ describe.skipIf(!isThere)('in a browser', () => {
     const line = ['explore', 'two-phase-commit', ...set, '--out', 'find.html'];
     expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     const problems: string[] = [];
-    const page = await opened(pathToFileURL(folder.file('find.html')).href, problems);
+    const page = await openPage(pathToFileURL(folder.file('find.html')).href, problems);
     await page.locator('#property').selectOption('AC5 termination');
     await page.keyboard.press('f');
     await page.locator('#finding[data-status=done]').waitFor();
@@ -120,7 +120,7 @@ describe.skipIf(!isThere)('in a browser', () => {
     const line = ['explore', 'raft', '--set', 'disable=one-vote-per-term', '--out', 'stages.html'];
     expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     const problems: string[] = [];
-    const page = await opened(pathToFileURL(folder.file('stages.html')).href, problems);
+    const page = await openPage(pathToFileURL(folder.file('stages.html')).href, problems);
     await page.getByRole('button', { name: 'Check in stages' }).click();
     await page.locator('#finding:not([data-status=running])').waitFor();
     expect(await page.locator('#found').innerText()).toBe(
@@ -145,12 +145,12 @@ describe.skipIf(!isThere)('in a browser', () => {
     const line = ['explore', 'calm.jsonl', 'crash.jsonl', '--out', 'pair.html'];
     expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     const problems: string[] = [];
-    const page = await opened(pathToFileURL(folder.file('pair.html')).href, problems);
+    const page = await openPage(pathToFileURL(folder.file('pair.html')).href, problems);
     await page.locator('#to-difference').click();
     await page.locator('.differs', { hasText: 'coordinator' }).waitFor();
     for (const id of ['here', 'there'])
       await expect
-        .poll(async () => (await page.locator(`#${id}-picture`).boundingBox())?.height, patience)
+        .poll(async () => (await page.locator(`#${id}-picture`).boundingBox())?.height, pollOptions)
         .toBeGreaterThan(300);
     await page.locator('#alone').click();
     await page.locator('#comparison').waitFor({ state: 'hidden' });
@@ -161,12 +161,12 @@ describe.skipIf(!isThere)('in a browser', () => {
 
   test.each(sampled(['good.ts', 'raft'], 2))(
     '%s is stepped, saved, and found again by its link',
-    async (typed) => {
-      const line = ['explore', typed, '--out', 'page.html'];
+    async (argument) => {
+      const line = ['explore', argument, '--out', 'page.html'];
       const { code, err } = await counterpoint(line, { cwd: folder.path });
       expect([code, err]).toEqual([0, '']);
       const problems: string[] = [];
-      const page = await opened(pathToFileURL(folder.file('page.html')).href, problems);
+      const page = await openPage(pathToFileURL(folder.file('page.html')).href, problems);
       await page.locator('#random').click();
       await page.locator('#run-on').click();
       await page.locator('#position', { hasText: /step \d\d+ of/ }).waitFor();
@@ -176,10 +176,10 @@ describe.skipIf(!isThere)('in a browser', () => {
       await page
         .locator('#message', { hasText: /link to this run is copied|opens this run/ })
         .waitFor();
-      const again = await opened(page.url(), problems);
+      const reopened = await openPage(page.url(), problems);
       const position = await page.locator('#position').textContent();
-      await again.locator('#position', { hasText: position ?? '' }).waitFor();
-      expect(await again.locator('#nodes').innerText()).toBe(
+      await reopened.locator('#position', { hasText: position ?? '' }).waitFor();
+      expect(await reopened.locator('#nodes').innerText()).toBe(
         await page.locator('#nodes').innerText(),
       );
 

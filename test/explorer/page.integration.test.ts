@@ -8,12 +8,12 @@ import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { launchBrowser, newPage } from '../browser.ts';
 import { hasTool } from '../prerequisites.ts';
 
-const isThere = hasTool('chromium');
+const hasChromium = hasTool('chromium');
 
 let browser: Browser;
 const servers: ExplorerServer[] = [];
 beforeAll(async () => {
-  if (!isThere) return;
+  if (!hasChromium) return;
   browser = await launchBrowser();
 });
 afterAll(async () => {
@@ -22,7 +22,7 @@ afterAll(async () => {
 });
 
 /** A page on a session; it fails the test on any error or blocked resource. */
-async function opened(
+async function openPage(
   session: ReturnType<typeof openSession>,
   width = 1280,
 ): Promise<{ readonly page: Page; readonly errors: string[] }> {
@@ -51,13 +51,13 @@ async function choose(page: Page, label: string | RegExp): Promise<void> {
 }
 
 /** Waits for the diagram of the step that is shown. */
-const diagramLoaded = (page: Page) => page.locator('#drawing:not([aria-busy])').waitFor();
+const waitForDiagram = (page: Page) => page.locator('#drawing:not([aria-busy])').waitFor();
 
 const node = (page: Page, id: string) => page.locator(`#nodes [data-node="${id}"]`);
 
-describe.skipIf(!isThere)('the page', () => {
+describe.skipIf(!hasChromium)('the page', () => {
   test('blocks two-phase commit by hand, goes back, and commits instead', async () => {
-    const { page, errors } = await opened(
+    const { page, errors } = await openPage(
       openSession(twoPhaseCommit, { parameters: { participants: 2, votes: 'yes' } }),
     );
     await choose(page, 'coordinator starts the request BEGIN');
@@ -82,7 +82,7 @@ describe.skipIf(!isThere)('the page', () => {
       expect(await node(page, one).locator('.value').textContent()).toBe('committed');
     expect(await page.locator('[data-property="AC1 agreement"]').textContent()).toContain('holds');
     expect(await page.locator('#story-text').textContent()).toContain('coordinator invokes BEGIN');
-    await diagramLoaded(page);
+    await waitForDiagram(page);
     expect(await page.evaluate("document.getElementById('picture').naturalHeight")).toBeGreaterThan(
       300,
     );
@@ -91,7 +91,7 @@ describe.skipIf(!isThere)('the page', () => {
   });
 
   test('is used by keyboard alone', async () => {
-    const { page, errors } = await opened(openSession(twoPhaseCommit));
+    const { page, errors } = await openPage(openSession(twoPhaseCommit));
     await page.keyboard.press('1');
     await position(page, 'step 1 of 1');
     await page.keyboard.press('ArrowLeft');
@@ -116,7 +116,7 @@ describe.skipIf(!isThere)('the page', () => {
   });
 
   test('marks the live state in the statechart of a node, and moves the mark with each step', async () => {
-    const { page, errors } = await opened(openSession(twoPhaseCommit));
+    const { page, errors } = await openPage(openSession(twoPhaseCommit));
     const live = () =>
       page.evaluate(
         `[...document.querySelectorAll('#chart .live')].map((one) => one.getAttribute('data-state'))`,
@@ -136,12 +136,12 @@ describe.skipIf(!isThere)('the page', () => {
   });
 
   test('goes to any step with the slider, and shows the diagram larger', async () => {
-    const { page, errors } = await opened(openSession(twoPhaseCommit));
+    const { page, errors } = await openPage(openSession(twoPhaseCommit));
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: /^Settled: nothing/ }).waitFor();
     await page.getByLabel('Step', { exact: true }).fill('3');
     await position(page, 'step 3 of');
-    await diagramLoaded(page);
+    await waitForDiagram(page);
     const width = () => page.evaluate("document.getElementById('picture').clientWidth");
     const before = (await width()) as number;
     await page.locator('#larger').click();
@@ -151,10 +151,10 @@ describe.skipIf(!isThere)('the page', () => {
   });
 
   test('goes to the moment of the diagram that is clicked', async () => {
-    const { page, errors } = await opened(openSession(twoPhaseCommit));
+    const { page, errors } = await openPage(openSession(twoPhaseCommit));
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: /^Settled: nothing/ }).waitFor();
-    await diagramLoaded(page);
+    await waitForDiagram(page);
     const response = await page.request.get(new URL('/moments', page.url()).href);
     const [, , third] = (await response.json()) as { readonly y: number; readonly step: number }[];
     const scale = (await page.evaluate(
@@ -171,7 +171,7 @@ describe.skipIf(!isThere)('the page', () => {
   test('walks a run file, leaves its path and returns to it', async () => {
     const scenario = 'coordinator-crash';
     const recorded = run(twoPhaseCommit, { seed: 1, scenario, trace: true });
-    const { page, errors } = await opened(openFile(twoPhaseCommit, runFileOf(recorded)));
+    const { page, errors } = await openPage(openFile(twoPhaseCommit, runFileOf(recorded)));
     await page.getByText('On the path of a recorded run').waitFor();
     await page.locator('.ahead').click();
     await position(page, 'step 1 of');
@@ -184,7 +184,7 @@ describe.skipIf(!isThere)('the page', () => {
   });
 
   test.each([390, 760, 1280])('does not scroll sideways at %d px', async (width) => {
-    const { page, errors } = await opened(openSession(twoPhaseCommit), width);
+    const { page, errors } = await openPage(openSession(twoPhaseCommit), width);
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: /^Settled: nothing/ }).waitFor();
     await page.locator('.group.fault > summary').first().click();
@@ -194,7 +194,7 @@ describe.skipIf(!isThere)('the page', () => {
   });
 
   test('hides faults when they are switched off, and reports a server that no longer responds', async () => {
-    const { page } = await opened(openSession(twoPhaseCommit));
+    const { page } = await openPage(openSession(twoPhaseCommit));
     expect(await page.locator('.group.fault').count()).toBeGreaterThan(1);
     await page.getByLabel('show faults').uncheck();
     await page.locator('.group.fault').first().waitFor({ state: 'detached' });

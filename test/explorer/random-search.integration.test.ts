@@ -43,7 +43,7 @@ test('a search that grows large is ended by a random walk, whose path the page s
     });
     return { found, stop };
   });
-  controller.act('find', { version: 0 });
+  controller.dispatch('find', { version: 0 });
   await expect.poll(() => controller.finding().finding?.status, { timeout: 60_000 }).toBe('done');
   const { finding, last } = controller.state();
   expect(finding?.words).toContain(`can be violated: ${last} more steps`);

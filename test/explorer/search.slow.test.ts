@@ -18,7 +18,7 @@ import {
 import { threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** A searcher that runs synchronously in this thread. */
-const here =
+const localSearcher =
   (system: AnySystem): Searcher =>
   (query) => ({
     found: Promise.resolve().then(() => ({ result: check(system, query) })),
@@ -27,27 +27,27 @@ const here =
 
 /** A session's controller, called as the page's script calls it. */
 function pageOn(system: AnySystem, session: Parameters<typeof openFile>[1] | object, input = {}) {
-  const opened =
+  const openedSession =
     'header' in session
       ? openFile(system, session as RunFile, input)
       : openSession(system, { ...session, ...input });
-  const controller = new SessionController(opened, here(system));
-  const act = (name: string, body = {}) =>
-    controller.act(name, { version: controller.finding().version, ...body });
+  const controller = new SessionController(openedSession, localSearcher(system));
+  const postAction = (name: string, body = {}) =>
+    controller.dispatch(name, { version: controller.finding().version, ...body });
   const take = (label: string) => {
     const offers = controller.state().offers.flatMap((group) => group.offers);
     const offer = offers.find((offer) => offer.label === label);
     if (offer === undefined) throw new Error(`not offered: ${label}`);
-    act('apply', { offer: offer.index });
+    postAction('apply', { offer: offer.index });
   };
   const search = async (action: string, body = {}) => {
-    act(action, body);
+    postAction(action, body);
     while (controller.finding().finding?.status === 'running')
       await new Promise((resolve) => setImmediate(resolve));
     return controller.finding().finding;
   };
   const find = (property?: string) => search('find', property === undefined ? {} : { property });
-  return { controller, act, take, find, search };
+  return { controller, act: postAction, take, find, search };
 }
 
 const voted = [
@@ -90,16 +90,16 @@ describe('a violation of three-phase commit', () => {
     const state = page.controller.state();
     expect([state.position, state.last]).toEqual([7, 7 + Number(steps)]);
     const end = page.act('jump', { step: state.last });
-    const broken = end.properties.filter(({ isViolatedNow }) => isViolatedNow);
-    expect(broken.map(({ name }) => name)).toContain('AC1 agreement');
+    const violated = end.properties.filter(({ isViolatedNow }) => isViolatedNow);
+    expect(violated.map(({ name }) => name)).toContain('AC1 agreement');
   });
 
   test('is not shown automatically if the user has moved on', async () => {
     const page = pageOn(threePhaseCommit, { parameters }, input);
     for (const step of voted.slice(0, 3)) page.take(step);
-    const searching = page.find('AC1 agreement');
+    const pendingSearch = page.find('AC1 agreement');
     page.act('undo');
-    const found = await searching;
+    const found = await pendingSearch;
     expect(page.controller.state()).toMatchObject({ position: 2, last: 3 });
     expect(found?.words).not.toContain('Forward');
     expect(page.act('show', { property: 'AC1 agreement' }).position).toBe(3);
@@ -218,8 +218,10 @@ describe('a check in stages', () => {
 
   test('that is stopped gives no verdict', async () => {
     const page = pageOn(twoPhaseCommit, { stages });
-    const searching = page.search('stages');
+    const pendingSearch = page.search('stages');
     page.act('stop');
-    expect((await searching)?.words).toBe('Unknown: the check was stopped before stage 2 of 2.');
+    expect((await pendingSearch)?.words).toBe(
+      'Unknown: the check was stopped before stage 2 of 2.',
+    );
   });
 });

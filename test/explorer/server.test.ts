@@ -39,9 +39,9 @@ function sendRequest(
   });
 }
 
-const typed = { 'content-type': 'application/json' };
+const jsonHeaders = { 'content-type': 'application/json' };
 const post = (path: string, body: unknown): Promise<HttpResponse> =>
-  sendRequest('POST', path, { headers: typed, body: JSON.stringify(body) });
+  sendRequest('POST', path, { headers: jsonHeaders, body: JSON.stringify(body) });
 
 interface State {
   readonly version: number;
@@ -51,7 +51,7 @@ interface State {
 }
 const state = async (): Promise<State> =>
   JSON.parse((await sendRequest('GET', '/state')).text) as State;
-const act = async (name: string, input: object = {}): Promise<HttpResponse> =>
+const postAction = async (name: string, input: object = {}): Promise<HttpResponse> =>
   post(`/${name}`, { version: (await state()).version, ...input });
 
 describe('the server', () => {
@@ -78,14 +78,18 @@ describe('the server', () => {
   });
 
   test('takes steps, goes back and forth, and draws the path', async () => {
-    await act('jump', { step: 0 });
-    expect(JSON.parse((await act('apply', { offer: 0 })).text)).toMatchObject({ position: 1 });
-    expect(JSON.parse((await act('undo')).text)).toMatchObject({ position: 0, last: 1 });
-    expect(JSON.parse((await act('redo')).text)).toMatchObject({ position: 1, last: 1 });
-    const ran = JSON.parse((await act('run-on')).text) as State & { readonly message: string };
-    expect(ran.position).toBeGreaterThan(5);
-    expect(ran.message).toMatch(/^\d+ steps: /);
-    expect((await act('random')).status).toBe(200);
+    await postAction('jump', { step: 0 });
+    expect(JSON.parse((await postAction('apply', { offer: 0 })).text)).toMatchObject({
+      position: 1,
+    });
+    expect(JSON.parse((await postAction('undo')).text)).toMatchObject({ position: 0, last: 1 });
+    expect(JSON.parse((await postAction('redo')).text)).toMatchObject({ position: 1, last: 1 });
+    const runResult = JSON.parse((await postAction('run-on')).text) as State & {
+      readonly message: string;
+    };
+    expect(runResult.position).toBeGreaterThan(5);
+    expect(runResult.message).toMatch(/^\d+ steps: /);
+    expect((await postAction('random')).status).toBe(200);
     const { text, headers } = await sendRequest('GET', '/diagram.svg');
     expect(text).toMatch(/^<svg/);
     expect(headers['content-type']).toContain('image/svg+xml');
@@ -100,21 +104,21 @@ describe('the server', () => {
   });
 
   test('keeps settings', async () => {
-    await act('settings', { faults: false, timing: 'synchronous', seed: 'rain' });
+    await postAction('settings', { faults: false, timing: 'synchronous', seed: 'rain' });
     expect((await state()).settings).toMatchObject({
       faults: false,
       timing: 'synchronous',
       seed: 'rain',
     });
-    await act('settings', { faults: true, timing: 'asynchronous', seed: 1 });
+    await postAction('settings', { faults: true, timing: 'asynchronous', seed: 1 });
   });
 });
 
 describe('a bad request', () => {
   test.each([
     ['GET', '/nothing', {}, undefined, 404, 'not found: /nothing'],
-    ['POST', '/nothing', typed, '{}', 404, 'unknown action /nothing'],
-    ['POST', '/constructor', typed, '{}', 404, 'unknown action /constructor'],
+    ['POST', '/nothing', jsonHeaders, '{}', 404, 'unknown action /nothing'],
+    ['POST', '/constructor', jsonHeaders, '{}', 404, 'unknown action /constructor'],
     ['DELETE', '/', {}, undefined, 405, 'DELETE is not supported; use GET or POST'],
     [
       'GET',
@@ -124,23 +128,23 @@ describe('a bad request', () => {
       403,
       'this page is served only at 127.0.0.1',
     ],
-    ['POST', '/undo', { ...typed, origin: 'http://evil.example' }, '{}', 403, 'cross-origin'],
+    ['POST', '/undo', { ...jsonHeaders, origin: 'http://evil.example' }, '{}', 403, 'cross-origin'],
     ['POST', '/undo', { 'content-type': 'text/plain' }, '{}', 415, 'application/json'],
     ['POST', '/undo', {}, '{}', 415, 'application/json'],
-    ['POST', '/undo', typed, '{', 400, 'the body is not valid JSON'],
-    ['POST', '/undo', typed, '[1]', 400, 'the body must be an object'],
-    ['POST', '/undo', typed, `"${'x'.repeat(20_000)}"`, 413, 'longer than 16384 bytes'],
-    ['POST', '/undo', typed, '{"version":-1}', 409, 'changed in another window'],
+    ['POST', '/undo', jsonHeaders, '{', 400, 'the body is not valid JSON'],
+    ['POST', '/undo', jsonHeaders, '[1]', 400, 'the body must be an object'],
+    ['POST', '/undo', jsonHeaders, `"${'x'.repeat(20_000)}"`, 413, 'longer than 16384 bytes'],
+    ['POST', '/undo', jsonHeaders, '{"version":-1}', 409, 'changed in another window'],
   ] as const)(
     '%s %s %j gives a one-line error',
     async (method, path, headers, body, status, text) => {
       const before = await state();
-      const responded = await sendRequest(method, path, {
+      const httpResponse = await sendRequest(method, path, {
         headers,
         ...(body === undefined ? {} : { body }),
       });
-      expect(responded.status).toBe(status);
-      const { error } = JSON.parse(responded.text) as { readonly error: string };
+      expect(httpResponse.status).toBe(status);
+      const { error } = JSON.parse(httpResponse.text) as { readonly error: string };
       expect(error).toContain(text);
       expect(error).not.toContain('\n');
       expect((await state()).version).toBe(before.version);
@@ -159,7 +163,7 @@ describe('a bad request', () => {
     ['settings', { seed: '' }, /seed is ""; it must be an integer or a string/],
   ])('%s %j is rejected and changes nothing', async (name, input, message) => {
     const before = await state();
-    const { status, text } = await act(name, input);
+    const { status, text } = await postAction(name, input);
     expect(status).toBe(400);
     expect((JSON.parse(text) as { readonly error: string }).error).toMatch(message);
     expect(await state()).toEqual(before);

@@ -26,12 +26,12 @@ import { nonBlockingQuestion, twoPhaseCommit } from '../../src/protocols/index.t
 const digest = (session: ExplorerSession): string =>
   stateDigest(session.instance, currentVisit(session).state);
 
-/** The session after a walk. Each fraction in `shares` selects the decision at that position in the list. */
-function walked(session: ExplorerSession, shares: readonly number[]): ExplorerSession {
+/** The session after a walk. Each fraction in `fractions` selects the decision at that position in the list. */
+function walkSession(session: ExplorerSession, fractions: readonly number[]): ExplorerSession {
   let current = session;
-  for (const share of shares) {
+  for (const fraction of fractions) {
     const offers = offersOf(current);
-    const chosen = offers[Math.floor(share * offers.length)];
+    const chosen = offers[Math.floor(fraction * offers.length)];
     if (chosen === undefined) return current;
     current = applyDecision(current, chosen.decision);
   }
@@ -44,7 +44,7 @@ function take(session: ExplorerSession, matches: (offer: Offer) => boolean): Exp
   return applyDecision(session, chosen.decision);
 }
 
-const shares = fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 14 });
+const fractions = fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { maxLength: 14 });
 const systems = fc.constantFrom(
   { system: twoPhaseCommit, parameters: { participants: 2 } },
   { system: twoPhaseCommit, parameters: { participants: 2, cooperative: true, votes: 'yes' } },
@@ -54,9 +54,9 @@ const limits = fc.boolean();
 describe('every offered decision', () => {
   test('can be applied, and leads to the previewed state', () => {
     fc.assert(
-      fc.property(systems, limits, shares, ({ system, parameters }, limited, choices) => {
+      fc.property(systems, limits, fractions, ({ system, parameters }, isLimited, choices) => {
         const fresh = openSession(system, { parameters });
-        const session = walked(withSettings(fresh, { limited }), choices);
+        const session = walkSession(withSettings(fresh, { limited: isLimited }), choices);
         for (const offer of offersOf(session)) {
           const next = applyDecision(session, offer.decision);
           expect(digest(next)).toBe(stateDigest(session.instance, offer.next.state));
@@ -68,8 +68,8 @@ describe('every offered decision', () => {
 
   test('is offered once', () => {
     fc.assert(
-      fc.property(systems, shares, ({ system, parameters }, choices) => {
-        const offers = offersOf(walked(openSession(system, { parameters }), choices));
+      fc.property(systems, fractions, ({ system, parameters }, choices) => {
+        const offers = offersOf(walkSession(openSession(system, { parameters }), choices));
         const keys = offers.map(({ decision }) => JSON.stringify(decision));
         expect(new Set(keys).size).toBe(keys.length);
       }),
@@ -96,9 +96,9 @@ describe('every offered decision', () => {
     expect(kinds).not.toContain('crash');
     expect(kinds).not.toContain('crashWithin');
     expect(kinds).not.toContain('cut');
-    const quiet = offersOf(withSettings(session, { faults: false }));
-    expect(quiet.map(({ kind }) => categoryOf(kind))).not.toContain('fault');
-    expect(quiet.length).toBeGreaterThan(0);
+    const faultFreeOffers = offersOf(withSettings(session, { faults: false }));
+    expect(faultFreeOffers.map(({ kind }) => categoryOf(kind))).not.toContain('fault');
+    expect(faultFreeOffers.length).toBeGreaterThan(0);
   });
 
   test('of a partition is one node against the rest where there are many nodes', () => {
@@ -110,8 +110,8 @@ describe('every offered decision', () => {
 describe('back and forth', () => {
   test('undo, redo and jump come to the same states', () => {
     fc.assert(
-      fc.property(systems, shares, ({ system, parameters }, choices) => {
-        let session = walked(openSession(system, { parameters }), choices);
+      fc.property(systems, fractions, ({ system, parameters }, choices) => {
+        let session = walkSession(openSession(system, { parameters }), choices);
         const digests = session.path.map(({ state }) => stateDigest(session.instance, state));
         for (let step = session.position; step >= 0; step--) {
           expect(session.position).toBe(step);
@@ -129,14 +129,14 @@ describe('back and forth', () => {
   });
 
   test('a different choice clears the redo list; the same one keeps it', () => {
-    const began = take(openSession(twoPhaseCommit), ({ kind }) => kind === 'invoke');
-    const two = take(began, ({ kind }) => kind === 'deliver');
-    const decision = two.path[2]?.entry?.decision;
+    const afterInvoke = take(openSession(twoPhaseCommit), ({ kind }) => kind === 'invoke');
+    const afterDelivery = take(afterInvoke, ({ kind }) => kind === 'deliver');
+    const decision = afterDelivery.path[2]?.entry?.decision;
     if (decision === undefined) throw new Error('no decision');
-    expect(applyDecision(stepBack(two), decision).path).toHaveLength(3);
-    const back = jumpTo(two, 0);
-    expect(take(back, ({ kind }) => kind === 'invoke').path).toHaveLength(3);
-    expect(take(back, ({ kind }) => kind === 'crash').path).toHaveLength(2);
+    expect(applyDecision(stepBack(afterDelivery), decision).path).toHaveLength(3);
+    const rewound = jumpTo(afterDelivery, 0);
+    expect(take(rewound, ({ kind }) => kind === 'invoke').path).toHaveLength(3);
+    expect(take(rewound, ({ kind }) => kind === 'crash').path).toHaveLength(2);
   });
 
   test('a step that is not on the path gives a one-line error', () => {
@@ -149,12 +149,12 @@ describe('back and forth', () => {
 describe('a saved path', () => {
   test('replays to the same state', () => {
     fc.assert(
-      fc.property(systems, shares, ({ system, parameters }, choices) => {
-        const session = walked(openSession(system, { parameters }), choices);
+      fc.property(systems, fractions, ({ system, parameters }, choices) => {
+        const session = walkSession(openSession(system, { parameters }), choices);
         const file = parseRunFile(toRunFileText(session), 'saved');
-        const again = replay(system, file);
-        expect(again.same).toBe(true);
-        expect(again.ending).toBeUndefined();
+        const replayed = replay(system, file);
+        expect(replayed.same).toBe(true);
+        expect(replayed.ending).toBeUndefined();
         expect(digest(jumpTo(openFile(system, file), session.position))).toBe(digest(session));
       }),
       { numRuns: 40, seed: 3 },
@@ -166,7 +166,7 @@ describe('a saved path', () => {
       provide: { participant: { guards: { mayDecideAlone: () => true } } },
     });
     let session = openSession(impatient, { parameters: { participants: 1, votes: 'yes' } });
-    const doubt: readonly ((offer: Offer) => boolean)[] = [
+    const stepsToInDoubt: readonly ((offer: Offer) => boolean)[] = [
       ({ kind }) => kind === 'invoke',
       ({ kind }) => kind === 'deliver',
       ({ kind }) => kind === 'choose',
@@ -175,7 +175,7 @@ describe('a saved path', () => {
       ({ kind }) => kind === 'durable',
       ({ decision }) => decision.type === 'fire' && decision.process === 'p1',
     ];
-    for (const matches of doubt) session = take(session, matches);
+    for (const matches of stepsToInDoubt) session = take(session, matches);
     const agreement = evaluateProperties(session).find(({ name }) => name === 'AC1 agreement');
     expect(agreement).toMatchObject({ status: 'violated', isViolatedNow: true, at: [7] });
     expect(toRunFile(session).header.property).toBe('AC1 agreement');
@@ -202,12 +202,12 @@ describe('a run file', () => {
 
   test('is left by another choice and returned to', () => {
     const middle = jumpTo(openFile(twoPhaseCommit, file), 5);
-    const away = take(middle, ({ kind }) => kind === 'crash');
-    expect(isOnLoadedPath(away)).toBe(false);
-    expect(toRunFile(away).header).toMatchObject({ origin: 'explorer' });
-    const back = returnToFile(away);
-    expect(back.position).toBe(5);
-    expect(back.path).toHaveLength(file.decisions.length + 1);
+    const branched = take(middle, ({ kind }) => kind === 'crash');
+    expect(isOnLoadedPath(branched)).toBe(false);
+    expect(toRunFile(branched).header).toMatchObject({ origin: 'explorer' });
+    const rewound = returnToFile(branched);
+    expect(rewound.position).toBe(5);
+    expect(rewound.path).toHaveLength(file.decisions.length + 1);
   });
 
   test('of the checker says which property it is about, and keeps its copies', () => {

@@ -37,26 +37,26 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
           const order = linearization.map(({ operation }) => operation);
           expect(new Set(order).size).toBe(order.length);
           expect(isLegal(order, model)).toBe(true);
-          expect(statesAreReal(linearization, model)).toBe(true);
+          expect(areStatesAllowed(linearization, model)).toBe(true);
         }
         if (verdict === 'holds') {
-          const responded = operations.filter(({ returned }) => returned !== undefined);
-          const placed = partitions.flatMap(({ linearization }) => linearization);
-          expect(placed.map(({ operation }) => operation)).toEqual(
-            expect.arrayContaining(responded),
+          const completed = operations.filter(({ returned }) => returned !== undefined);
+          const linearized = partitions.flatMap(({ linearization }) => linearization);
+          expect(linearized.map(({ operation }) => operation)).toEqual(
+            expect.arrayContaining(completed),
           );
           return;
         }
         if (explanation === undefined) throw new Error('a violation without an explanation');
         const { blocked, key, prefix } = explanation;
-        const own = operations.filter((operation) => model.key?.(operation) === key);
+        const keyOperations = operations.filter((operation) => model.key?.(operation) === key);
         const end = blocked.returned as number;
-        expect(naiveCheck(cut(own, end, true), model)).toBe(false);
-        expect(naiveCheck(cut(own, end, false), model)).toBe(true);
-        expect(prefix).toBe(cut(own, end, true).length);
-        const named = [...explanation.linearization.map(({ operation }) => operation), blocked];
-        expect(new Set([...named, ...explanation.open]).size).toBe(prefix);
-        expect(named.length + explanation.open.length).toBe(prefix);
+        expect(naiveCheck(truncateAt(keyOperations, end, true), model)).toBe(false);
+        expect(naiveCheck(truncateAt(keyOperations, end, false), model)).toBe(true);
+        expect(prefix).toBe(truncateAt(keyOperations, end, true).length);
+        const mentioned = [...explanation.linearization.map(({ operation }) => operation), blocked];
+        expect(new Set([...mentioned, ...explanation.open]).size).toBe(prefix);
+        expect(mentioned.length + explanation.open.length).toBe(prefix);
       }),
       { seed: 14_82, numRuns: numRuns / 3 },
     );
@@ -82,7 +82,7 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
  * The history up to a point in time; a call that returns exactly then may count as completed or not. Pending calls keep
  * their eventual response.
  */
-function cut(
+function truncateAt(
   operations: readonly Operation[],
   at: number,
   isIncluded: boolean,
@@ -97,7 +97,7 @@ function cut(
 }
 
 /** Whether the model allows each state of the linearization after the previous one. */
-function statesAreReal(
+function areStatesAllowed(
   linearization: readonly { readonly operation: Operation; readonly state: unknown }[],
   model: (typeof subjects)[string]['model'],
 ): boolean {

@@ -8,7 +8,7 @@ function verdict(model: string, ...lines: readonly string[]): string {
 }
 
 /** Sequential calls that each return immediately. The response follows the arrow. */
-function inTurn(...calls: readonly string[]): readonly string[] {
+function sequential(...calls: readonly string[]): readonly string[] {
   return calls.flatMap((call) => {
     const [, f, value, response = value] = /^(\S+) (.*?)(?: -> (.*))?$/.exec(call) ?? [];
     return [`0 :invoke :${f} ${value}`, `0 :ok :${f} ${response}`];
@@ -17,14 +17,16 @@ function inTurn(...calls: readonly string[]): readonly string[] {
 
 describe('a mutex', () => {
   test('is held by one at a time, whoever releases it', () => {
-    expect(verdict('mutex', ...inTurn('acquire nil', 'release nil', 'acquire nil'))).toBe('holds');
-    expect(verdict('mutex', ...inTurn('acquire nil', 'acquire nil'))).toBe('violated');
-    expect(verdict('mutex', ...inTurn('release nil'))).toBe('violated');
+    expect(verdict('mutex', ...sequential('acquire nil', 'release nil', 'acquire nil'))).toBe(
+      'holds',
+    );
+    expect(verdict('mutex', ...sequential('acquire nil', 'acquire nil'))).toBe('violated');
+    expect(verdict('mutex', ...sequential('release nil'))).toBe('violated');
   });
 
   test('may have been released by a client that never got a response', () => {
     const lost = ['1 :invoke :release nil', '1 :info :release nil'];
-    const acquire = inTurn('acquire nil');
+    const acquire = sequential('acquire nil');
     expect(verdict('mutex', ...acquire, ...lost, ...acquire)).toBe('holds');
     expect(verdict('mutex', ...acquire, ...lost, ...acquire, ...acquire)).toBe('violated');
   });
@@ -32,66 +34,68 @@ describe('a mutex', () => {
 
 describe('a set', () => {
   test('returns all added elements, in any order', () => {
-    const adds = inTurn('add 3', 'add "3"', 'add 3');
-    expect(verdict('set', ...adds, ...inTurn('read nil -> #{"3" 3}'))).toBe('holds');
-    expect(verdict('set', ...adds, ...inTurn('read nil -> [3]'))).toBe('violated');
-    expect(verdict('set', ...adds, ...inTurn('read nil -> [3 "3" 3]'))).toBe('violated');
-    expect(verdict('set', ...adds, ...inTurn('remove 3', 'read nil -> ["3"]'))).toBe('holds');
+    const adds = sequential('add 3', 'add "3"', 'add 3');
+    expect(verdict('set', ...adds, ...sequential('read nil -> #{"3" 3}'))).toBe('holds');
+    expect(verdict('set', ...adds, ...sequential('read nil -> [3]'))).toBe('violated');
+    expect(verdict('set', ...adds, ...sequential('read nil -> [3 "3" 3]'))).toBe('violated');
+    expect(verdict('set', ...adds, ...sequential('remove 3', 'read nil -> ["3"]'))).toBe('holds');
   });
 
   test('of each key, where Jepsen writes [key element]', () => {
-    const adds = inTurn('add [0 1]', 'add [1 1]', 'add [1 2]');
-    expect(verdict('set', ...adds, ...inTurn('read [1 nil] -> [1 #{1 2}]'))).toBe('holds');
-    expect(verdict('set', ...adds, ...inTurn('read [0 nil] -> [0 #{1 2}]'))).toBe('violated');
+    const adds = sequential('add [0 1]', 'add [1 1]', 'add [1 2]');
+    expect(verdict('set', ...adds, ...sequential('read [1 nil] -> [1 #{1 2}]'))).toBe('holds');
+    expect(verdict('set', ...adds, ...sequential('read [0 nil] -> [0 #{1 2}]'))).toBe('violated');
   });
 });
 
 test('a counter returns the sum', () => {
-  const adds = inTurn('add 1', 'add 5', 'add -2');
-  const open = ['1 :invoke :add 10', '1 :info :add 10'];
-  expect(verdict('counter', ...adds, ...inTurn('read nil -> 4'))).toBe('holds');
-  expect(verdict('counter', ...adds, ...inTurn('read nil -> 6'))).toBe('violated');
-  expect(verdict('counter', ...adds, ...open, ...inTurn('read nil -> 14'))).toBe('holds');
-  const back = inTurn('read nil -> 14', 'read nil -> 4');
-  expect(verdict('counter', ...adds, ...open, ...back)).toBe('violated');
+  const adds = sequential('add 1', 'add 5', 'add -2');
+  const pendingAdd = ['1 :invoke :add 10', '1 :info :add 10'];
+  expect(verdict('counter', ...adds, ...sequential('read nil -> 4'))).toBe('holds');
+  expect(verdict('counter', ...adds, ...sequential('read nil -> 6'))).toBe('violated');
+  expect(verdict('counter', ...adds, ...pendingAdd, ...sequential('read nil -> 14'))).toBe('holds');
+  const decreasingReads = sequential('read nil -> 14', 'read nil -> 4');
+  expect(verdict('counter', ...adds, ...pendingAdd, ...decreasingReads)).toBe('violated');
   // Many databases return nil for a counter that was never incremented.
-  expect(verdict('counter', ...inTurn('read nil -> nil', 'add 1', 'read nil -> 1'))).toBe('holds');
-  expect(verdict('counter', ...inTurn('add 1', 'read nil -> nil'))).toBe('violated');
+  expect(verdict('counter', ...sequential('read nil -> nil', 'add 1', 'read nil -> 1'))).toBe(
+    'holds',
+  );
+  expect(verdict('counter', ...sequential('add 1', 'read nil -> nil'))).toBe('violated');
 });
 
 describe('a bank', () => {
-  const first = inTurn('read nil -> {0 10, 1 0}');
-  const transfer = inTurn('transfer {:from 0, :to 1, :amount 4}');
+  const first = sequential('read nil -> {0 10, 1 0}');
+  const transfer = sequential('transfer {:from 0, :to 1, :amount 4}');
 
   test('conserves the total balance, which the first read determines', () => {
-    expect(verdict('bank', ...first, ...transfer, ...inTurn('read nil -> {0 6, 1 4}'))).toBe(
+    expect(verdict('bank', ...first, ...transfer, ...sequential('read nil -> {0 6, 1 4}'))).toBe(
       'holds',
     );
-    expect(verdict('bank', ...first, ...transfer, ...inTurn('read nil -> {0 6, 1 0}'))).toBe(
+    expect(verdict('bank', ...first, ...transfer, ...sequential('read nil -> {0 6, 1 0}'))).toBe(
       'violated',
     );
-    expect(verdict('bank', ...transfer, ...inTurn('read nil -> [6 4]', 'read nil -> [6 4]'))).toBe(
-      'holds',
-    );
+    expect(
+      verdict('bank', ...transfer, ...sequential('read nil -> [6 4]', 'read nil -> [6 4]')),
+    ).toBe('holds');
   });
 
   test('has no account below zero', () => {
     expect(verdict('bank', ...first, ...transfer, ...transfer, ...transfer)).toBe('violated');
-    expect(verdict('bank', ...inTurn('read nil -> {0 -1, 1 11}'))).toBe('violated');
+    expect(verdict('bank', ...sequential('read nil -> {0 -1, 1 11}'))).toBe('violated');
   });
 });
 
 describe('transactions', () => {
   test('read lists and registers consistently with one serial order', () => {
-    const good = inTurn(
+    const good = sequential(
       'txn [[:append :x 1] [:w :y 5]]',
       'txn [[:r :x nil] [:r :y nil]] -> [[:r :x [1]] [:r :y 5]]',
     );
     expect(verdict('txn', ...good)).toBe('holds');
-    expect(verdict('txn', ...good, ...inTurn('txn [[:r :x nil]] -> [[:r :x nil]]'))).toBe(
+    expect(verdict('txn', ...good, ...sequential('txn [[:r :x nil]] -> [[:r :x nil]]'))).toBe(
       'violated',
     );
-    expect(verdict('txn', ...inTurn('txn [[:r :z nil]] -> [[:r :z []]]'))).toBe('holds');
+    expect(verdict('txn', ...sequential('txn [[:r :z nil]] -> [[:r :z []]]'))).toBe('holds');
   });
 
   test("that each miss the other's write are not serializable: write skew", () => {
@@ -121,11 +125,15 @@ describe('transactions', () => {
 });
 
 test('unknown operations are rejected', () => {
-  expect(() => verdict('mutex', ...inTurn('aquire nil'))).toThrow(/did you mean "acquire"/);
-  expect(() => verdict('counter', ...inTurn('add "1"'))).toThrow(/adds a number, not "1"/);
-  expect(() => verdict('set', ...inTurn('read nil -> 3'))).toThrow(
+  expect(() => verdict('mutex', ...sequential('aquire nil'))).toThrow(/did you mean "acquire"/);
+  expect(() => verdict('counter', ...sequential('add "1"'))).toThrow(/adds a number, not "1"/);
+  expect(() => verdict('set', ...sequential('read nil -> 3'))).toThrow(
     /all elements from a read, not 3/,
   );
-  expect(() => verdict('bank', ...inTurn('transfer 3'))).toThrow(/takes \{ from, to, amount \}/);
-  expect(() => verdict('txn', ...inTurn('txn [[:x 1 2]]'))).toThrow(/takes a list of \[:append/);
+  expect(() => verdict('bank', ...sequential('transfer 3'))).toThrow(
+    /takes \{ from, to, amount \}/,
+  );
+  expect(() => verdict('txn', ...sequential('txn [[:x 1 2]]'))).toThrow(
+    /takes a list of \[:append/,
+  );
 });

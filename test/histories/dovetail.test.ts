@@ -9,7 +9,7 @@ const { outlook: _, ...register } = known;
  * Many concurrent writes, then a read of a value that was never written. The violation is found only after trying every
  * subset of the writes with each last write: `writers * 2 ** (writers - 1)` configurations.
  */
-function hopeless(key: string, writers: number): readonly Operation[] {
+function invalidHistory(key: string, writers: number): readonly Operation[] {
   const writes = Array.from(
     { length: writers },
     (_, process): Operation => ({
@@ -25,11 +25,11 @@ function hopeless(key: string, writers: number): readonly Operation[] {
 }
 
 const keys = Array.from({ length: 20 }, (_, index) => `hard-${index}`);
-const hard = keys.flatMap((key) => hopeless(key, 20));
+const hard = keys.flatMap((key) => invalidHistory(key, 20));
 
 describe('a history with one bad key among twenty that are too hard', () => {
   test('is violated within one round of a thousand steps a key', () => {
-    const bad = hopeless('bad', 3);
+    const bad = invalidHistory('bad', 3);
     const result = checkHistory([...hard, ...bad], register);
     expect(result.verdict).toBe('violated');
     expect(result.explanation?.key).toBe('bad');
@@ -37,7 +37,7 @@ describe('a history with one bad key among twenty that are too hard', () => {
   });
 
   test('is violated within four rounds, if the bad key takes some ten thousand steps', () => {
-    const bad = hopeless('bad', 9);
+    const bad = invalidHistory('bad', 9);
     const alone = checkHistory(bad, register);
     expect(alone.verdict).toBe('violated');
     expect(alone.steps).toBeGreaterThan(7000);
@@ -55,7 +55,9 @@ describe('a history with one bad key among twenty that are too hard', () => {
   });
 
   test('is unknown if the bad key gets too few steps', () => {
-    const result = checkHistory([...hard, ...hopeless('bad', 9)], register, { maxSteps: 50_000 });
+    const result = checkHistory([...hard, ...invalidHistory('bad', 9)], register, {
+      maxSteps: 50_000,
+    });
     expect(result).toMatchObject({ verdict: 'unknown', steps: 50_000 });
     expect(result.partitions.map(({ verdict }) => verdict)).toEqual(Array(21).fill('unknown'));
   });
@@ -70,7 +72,7 @@ test('linearizable keys keep their verdict when other keys are undecided', () =>
     invoked: 0,
     returned: 1,
   };
-  const { verdict, partitions } = checkHistory([easy, ...hopeless('hard', 20)], register, {
+  const { verdict, partitions } = checkHistory([easy, ...invalidHistory('hard', 20)], register, {
     maxSteps: 10_000,
   });
   expect(verdict).toBe('unknown');

@@ -13,7 +13,7 @@ import {
 import type { ClientHistory } from '../../src/model/system/client-history.ts';
 import { builtInSystem } from '../../src/protocols/index.ts';
 
-export interface Exported {
+export interface ExportedHistory {
   readonly file: string;
   readonly system: string;
   readonly model: 'register' | 'kv';
@@ -26,7 +26,7 @@ export interface Exported {
 /** Clients of a store that append, put and get for a while. */
 const clients = { clients: 5, operations: 24, keys: 2 };
 
-export const exported: readonly Exported[] = [
+export const exported: readonly ExportedHistory[] = [
   {
     file: 'store.edn',
     system: 'kv-raft',
@@ -62,23 +62,23 @@ export const exported: readonly Exported[] = [
 ];
 
 /** The clients' operations at the end of the run. */
-export function operationsOf({ system: name, options }: Exported): readonly Operation[] {
+export function operationsOf({ system: name, options }: ExportedHistory): readonly Operation[] {
   const system = builtInSystem(name) as AnySystem;
   let observed: ClientHistory = {};
   const properties = system.properties as readonly { readonly kind: string }[];
   const requested = properties.find(({ kind }) => kind === 'linearizable') as Linearizable<View>;
-  const watched: Linearizable<View> = {
+  const capturing: Linearizable<View> = {
     ...requested,
     judge: (view) => {
       observed = view.history;
       return requested.judge(view);
     },
   };
-  run(variant(system, 'watched', { properties: [watched] }) as AnySystem, options);
+  run(variant(system, 'watched', { properties: [capturing] }) as AnySystem, options);
   return observedOperations(observed);
 }
 
-export function textOf(exported: Exported): string {
+export function textOf(exported: ExportedHistory): string {
   const { seed, scenario, parameters = {} } = exported.options;
   const set = Object.entries(parameters).map(([key, value]) => ` --set ${key}=${value}`);
   const command = `run ${exported.system} --seed ${seed}${scenario === undefined ? '' : ` --scenario ${scenario}`}${set.join('')}`;

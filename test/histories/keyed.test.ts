@@ -15,21 +15,21 @@ function history(...lines: readonly string[]): string {
     .join('');
 }
 
-const sound = ['0 write [0 4]', '1 write [1 7]', '0 cas [0 [4 2]]', '1 read [0 nil] -> [0 2]'];
-const stale = [...sound.slice(0, 3), '1 read [0 nil] -> [0 4]'];
+const valid = ['0 write [0 4]', '1 write [1 7]', '0 cas [0 [4 2]]', '1 read [0 nil] -> [0 2]'];
+const stale = [...valid.slice(0, 3), '1 read [0 nil] -> [0 4]'];
 const verdict = (text: string, keyed?: boolean): string =>
   checkHistory(readHistory(text, 'FILE', keyed === undefined ? {} : { keyed }).operations, register)
     .verdict;
 
 describe('values that begin with a key', () => {
   test('are detected from a read that is invoked with [key nil], and checked key by key', () => {
-    expect(readHistory(history(...sound)).operations).toMatchObject([
+    expect(readHistory(history(...valid)).operations).toMatchObject([
       { f: 'write', key: 0, input: 4, output: 4 },
       { f: 'write', key: 1, input: 7, output: 7 },
       { f: 'cas', key: 0, input: [4, 2], output: true },
       { f: 'read', key: 0, input: null, output: 2 },
     ]);
-    expect(verdict(history(...sound))).toBe('holds');
+    expect(verdict(history(...valid))).toBe('holds');
     expect(verdict(history(...stale))).toBe('violated');
   });
 
@@ -40,7 +40,7 @@ describe('values that begin with a key', () => {
   });
 
   test('need no key if the operation failed or has an unknown outcome', () => {
-    const text = `${history(...sound)}{:process 2, :type :invoke, :f :read, :value [0 nil]}
+    const text = `${history(...valid)}{:process 2, :type :invoke, :f :read, :value [0 nil]}
       {:process 2, :type :info, :f :read, :value :timed-out}
       {:process 3, :type :invoke, :f :cas, :value [0 [9 1]]}
       {:process 3, :type :fail, :f :cas, :value nil, :error [:precondition-failed "it holds 2"]}`;
@@ -66,7 +66,7 @@ describe('values that begin with a key', () => {
   });
 
   test('are rejected where some have a key and others none', () => {
-    expect(() => verdict(history(...sound, '0 write 3'))).toThrow(
+    expect(() => verdict(history(...valid, '0 write 3'))).toThrow(
       /^FILE line 7: the read of \[0,null\] names a key, but the write of line 9 has none/,
     );
     expect(() => verdict(history('0 write 3'), true)).toThrow(

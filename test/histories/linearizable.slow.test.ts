@@ -54,8 +54,8 @@ function recorded(list: readonly Step[]) {
   for (const [time, { client, call, value, other }] of list.entries()) {
     const process = `c${client}`;
     const at = open.get(process);
-    const isGivenUp = other === 2 && value === 2;
-    if (at === undefined || isGivenUp) {
+    const isAbandoned = other === 2 && value === 2;
+    if (at === undefined || isAbandoned) {
       const input = call === 'read' ? undefined : call === 'cas' ? [value, other] : value;
       const data = input === undefined ? { type: call } : { type: call, input };
       history = withMark(history, { name: 'invoked', process, data });
@@ -107,12 +107,12 @@ describe('a history without times', () => {
     fc.assert(
       fc.property(steps, (list) => {
         const { history, operations } = recorded(list);
-        const placed = timedCalls(history);
-        expect(placed.length).toBe(operations.length);
+        const timed = timedCalls(history);
+        expect(timed.length).toBe(operations.length);
         // Both are in invocation order; calls between the same two responses may be swapped.
         const count = (table: readonly (readonly boolean[])[]) =>
           table.map((row) => row.filter(Boolean).length).sort();
-        expect(count(precedes(placed))).toEqual(count(precedes(operations)));
+        expect(count(precedes(timed))).toEqual(count(precedes(operations)));
         const key = canonical(history);
         const times = canonical(operations);
         if (observed.has(key) && observed.get(key) !== times) merged++;
@@ -128,14 +128,14 @@ describe('a history without times', () => {
 function withTester(system: AnySystem): AnySystem {
   const [property] = system.properties;
   if (property?.kind !== 'linearizable') throw new Error('the system has no such property');
-  const agrees = {
+  const testersAgree = {
     kind: 'invariant' as const,
     name: 'the testers agree',
     holds: (view: View) =>
       isLinearizable(view.observed as History) ===
       (property.judge({ history: view.history }).verdict === 'holds'),
   };
-  return { ...system, observe: historyObserver, properties: [property, agrees] };
+  return { ...system, observe: historyObserver, properties: [property, testersAgree] };
 }
 
 describe('of the published register systems', () => {
@@ -187,7 +187,7 @@ describe('of the published register systems', () => {
 type Call =
   | { readonly type: 'APPEND'; readonly key: string; readonly value: string }
   | { readonly type: 'GET'; readonly key: string };
-type Asked = Received<Extract<Call, { type: 'APPEND' }> | Extract<Call, { type: 'GET' }>>;
+type Request = Received<Extract<Call, { type: 'APPEND' }> | Extract<Call, { type: 'GET' }>>;
 
 /** A client that retries after a timeout, and a store that does not deduplicate. */
 const client = setup({
@@ -229,7 +229,7 @@ const client = setup({
 const store = setup({
   types: {
     context: {} as { readonly text: string },
-    events: {} as Asked,
+    events: {} as Request,
     emitted: {} as Effect<{ readonly type: 'DONE'; readonly text: string }>,
   },
 }).createMachine({
@@ -248,7 +248,7 @@ const store = setup({
   },
 });
 
-function stored(
+function storeSystem(
   timing: 'asynchronous' | 'synchronous',
   options: { readonly maxSteps?: number } = {},
 ) {
@@ -271,14 +271,14 @@ function stored(
 
 describe('of systems whose operations are invoked', () => {
   it('a request that is repeated takes effect twice, which the key-value model sees', () => {
-    const [property] = check(stored('asynchronous')).properties;
+    const [property] = check(storeSystem('asynchronous')).properties;
     expect(property).toMatchObject({ verdict: 'violated', exercised: true });
     expect(property?.explanation?.blocked.operation).toBe('get("k") -> "xx"');
-    expect(check(stored('synchronous')).verdict).toBe('holds');
+    expect(check(storeSystem('synchronous')).verdict).toBe('holds');
   });
 
   it('without a response the property is not exercised', () => {
-    const lost = { ...stored('synchronous'), network: { loss: true, reliable: [] } };
+    const lost = { ...storeSystem('synchronous'), network: { loss: true, reliable: [] } };
     const silent = defineSystem({
       name: 'silent',
       nodes: () => ({
@@ -296,9 +296,9 @@ describe('of systems whose operations are invoked', () => {
   });
 
   it('an exhausted budget is unknown, never holds', () => {
-    const poor = stored('synchronous', { maxSteps: 1 });
-    expect(check(poor).properties[0]?.verdict).toBe('unknown');
-    const result = run(poor, { seed: 1, horizonMs: 90 });
+    const lowBudget = storeSystem('synchronous', { maxSteps: 1 });
+    expect(check(lowBudget).properties[0]?.verdict).toBe('unknown');
+    const result = run(lowBudget, { seed: 1, horizonMs: 90 });
     expect([result.verdict, result.properties[0]?.verdict]).toEqual(['unknown', 'unknown']);
   });
 
@@ -311,14 +311,14 @@ describe('of systems whose operations are invoked', () => {
           {},
         ),
       }).verdict;
-    const givenUp = [
+    const abandoned = [
       ['invoked', 'a', { type: 'WRITE', value: 1 }],
       ['invoked', 'a', { type: 'READ' }],
     ] as const;
-    expect(verdictOn(...givenUp, ['returned', 'a', { value: 1 }])).toBe('holds');
-    expect(verdictOn(...givenUp, ['returned', 'a', { value: null }])).toBe('holds');
-    expect(verdictOn(...givenUp, ['returned', 'a', null])).toBe('holds');
-    expect(verdictOn(...givenUp, ['returned', 'a', { value: 2 }])).toBe('violated');
+    expect(verdictOn(...abandoned, ['returned', 'a', { value: 1 }])).toBe('holds');
+    expect(verdictOn(...abandoned, ['returned', 'a', { value: null }])).toBe('holds');
+    expect(verdictOn(...abandoned, ['returned', 'a', null])).toBe('holds');
+    expect(verdictOn(...abandoned, ['returned', 'a', { value: 2 }])).toBe('violated');
     const rejected = [
       ['invoked', 'a', { type: 'WRITE', value: 1 }],
       ['returned', 'a', { failed: true }],

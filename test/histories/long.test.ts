@@ -6,7 +6,7 @@ import { Search } from '../../src/histories/search/search.ts';
 import { numbers, registerHistory } from './simulated-histories.ts';
 
 /** The same model, without the register-specific pruning. */
-const { outlook: _, ...unknown } = register;
+const { outlook: _, ...plainModel } = register;
 
 /** Makes the last read return the value of the first one. */
 function withStaleRead(operations: readonly Operation[]): readonly Operation[] {
@@ -42,15 +42,15 @@ test('the register-specific pruning changes no verdict', () => {
   const verdicts = { holds: 0, violated: 0, unknown: 0 };
   for (let seed = 0; seed < 600; seed++) {
     const shape = { operations: 5 + random(25), clients: 2 + random(4), lostOneIn: 6 };
-    const sound = registerHistory(random(2) === 0 ? { ...shape, values: 3 } : shape, seed);
-    const wrong = random(sound.length);
-    const history = sound.map((item, index) =>
-      index === wrong && item.f === 'read' && item.returned !== undefined
-        ? { ...item, output: (sound[random(sound.length)] as Operation).input ?? null }
+    const valid = registerHistory(random(2) === 0 ? { ...shape, values: 3 } : shape, seed);
+    const corruptIndex = random(valid.length);
+    const history = valid.map((item, index) =>
+      index === corruptIndex && item.f === 'read' && item.returned !== undefined
+        ? { ...item, output: (valid[random(valid.length)] as Operation).input ?? null }
         : item,
     );
     const { verdict, explanation } = checkHistory(history, register);
-    const slow = checkHistory(history, unknown);
+    const slow = checkHistory(history, plainModel);
     expect(verdict).toBe(slow.verdict);
     expect(explanation?.blocked).toBe(slow.explanation?.blocked);
     verdicts[verdict]++;
@@ -61,7 +61,7 @@ test('the register-specific pruning changes no verdict', () => {
 
 test('a search that runs out of memory gives unknown, and does not throw', () => {
   const history = withStaleRead(registerHistory({ operations: 400, clients: 12, values: 50 }, 3));
-  const search = new Search(unknown, history, new MemoryBudget(100_000));
+  const search = new Search(plainModel, history, new MemoryBudget(100_000));
   expect(search.run(1_000_000_000)).toBe('open');
-  expect(search.isFull).toBe(true);
+  expect(search.isOutOfMemory).toBe(true);
 });

@@ -10,7 +10,7 @@ import {
   registerModel,
 } from '../../src/histories/index.ts';
 
-const nobodyKnows = undefined;
+const unknownOutput = undefined;
 const call = (f: string, input: Call['input'], output: Call['output']): Call =>
   output === undefined ? { f, input } : { f, input, output };
 
@@ -19,16 +19,16 @@ describe('a register that holds 1', () => {
     ['read', null, 1, [1]],
     ['read', null, 2, []],
     ['read', null, null, []],
-    ['read', null, nobodyKnows, [1]],
+    ['read', null, unknownOutput, [1]],
     ['write', 2, 2, [2]],
-    ['write', 2, nobodyKnows, [2]],
+    ['write', 2, unknownOutput, [2]],
     ['write', null, null, [null]],
     ['cas', [1, 2], true, [2]],
     ['cas', [3, 2], true, []],
     ['cas', [3, 2], false, [1]],
     ['cas', [1, 2], false, []],
-    ['cas', [1, 2], nobodyKnows, [2]],
-    ['cas', [3, 2], nobodyKnows, [1]],
+    ['cas', [1, 2], unknownOutput, [2]],
+    ['cas', [3, 2], unknownOutput, [1]],
   ] as const)('%s %j -> %j leads to %j', (f, input, output, states) => {
     expect(register.step(1, call(f, input, output))).toEqual(states);
   });
@@ -57,11 +57,13 @@ describe('a register', () => {
   });
 
   test('with keys is one register a key', () => {
-    const of = (key: string, output: number) => [
+    const writeThenRead = (key: string, output: number) => [
       { process: 0, f: 'write', key, input: output, invoked: 0, returned: 1 },
       { process: 0, f: 'read', key, output, invoked: 2, returned: 3 },
     ];
-    expect(checkHistory([...of('a', 1), ...of('b', 2)], register).verdict).toBe('holds');
+    expect(
+      checkHistory([...writeThenRead('a', 1), ...writeThenRead('b', 2)], register).verdict,
+    ).toBe('holds');
   });
 });
 
@@ -69,9 +71,9 @@ describe('a key-value store that holds "x"', () => {
   test.each([
     ['get', null, 'x', ['x']],
     ['get', null, '', []],
-    ['get', null, nobodyKnows, ['x']],
+    ['get', null, unknownOutput, ['x']],
     ['put', 'y', 'y', ['y']],
-    ['append', 'y', nobodyKnows, ['xy']],
+    ['append', 'y', unknownOutput, ['xy']],
   ] as const)('%s %j -> %j leads to %j', (f, input, output, states) => {
     expect(kv.step('x', call(f, input, output))).toEqual(states);
   });

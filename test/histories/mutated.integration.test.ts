@@ -1,15 +1,15 @@
 /** Valid histories with one planted violation, which must be found. */
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../src/histories/index.ts';
-import { areRecordedThere, expected, recorded, recordedFiles, verdictOf } from './recorded.ts';
+import { expected, hasRecordedData, recorded, recordedFiles, verdictOf } from './recorded.ts';
 
-const good = Object.keys(expected).filter((file) => expected[file] === 'linearizable');
-const goodIn = (folder: string) =>
-  areRecordedThere ? good.filter((file) => file.startsWith(folder)) : recordedFiles;
-const kvFiles = goodIn('kv/');
-const etcdFiles = goodIn('etcd/');
+const validFiles = Object.keys(expected).filter((file) => expected[file] === 'linearizable');
+const validFilesIn = (folder: string) =>
+  hasRecordedData ? validFiles.filter((file) => file.startsWith(folder)) : recordedFiles;
+const kvFiles = validFilesIn('kv/');
+const etcdFiles = validFilesIn('etcd/');
 
-describe.skipIf(!areRecordedThere)('a key-value history in which', () => {
+describe.skipIf(!hasRecordedData)('a key-value history in which', () => {
   test.each(kvFiles)('two gets of a key have swapped responses is violated: %s', (file) => {
     const operations = recorded(file);
     // Values only grow in these histories, so a later get cannot return what an earlier one did.
@@ -24,9 +24,9 @@ describe.skipIf(!areRecordedThere)('a key-value history in which', () => {
           : [],
       ),
     );
-    const tried = spread(pairs, 60);
-    expect(tried.length).toBeGreaterThan(5);
-    for (const [first, second] of tried) {
+    const sampled = sampleEvenly(pairs, 60);
+    expect(sampled.length).toBeGreaterThan(5);
+    for (const [first, second] of sampled) {
       const swapped = [...operations];
       const [early, late] = [operations[first] as Operation, operations[second] as Operation];
       swapped[first] = { ...early, output: late.output };
@@ -46,21 +46,21 @@ describe.skipIf(!areRecordedThere)('a key-value history in which', () => {
             operation.key === key && operation.f === 'get' && holds(operation.output, input),
         ),
     );
-    const tried = spread(observed, 60);
-    expect(tried.length).toBeGreaterThan(5);
-    for (const dropped of tried) {
+    const sampled = sampleEvenly(observed, 60);
+    expect(sampled.length).toBeGreaterThan(5);
+    for (const dropped of sampled) {
       const rest = operations.filter((operation) => operation !== dropped);
       expect(verdictOf(file, rest)).toBe('violated');
     }
   });
 });
 
-describe.skipIf(!areRecordedThere)('a register history in which', () => {
+describe.skipIf(!hasRecordedData)('a register history in which', () => {
   test.each(etcdFiles)('a read returns a value that was never written is violated: %s', (file) => {
     const operations = recorded(file);
     const reads = operations.filter(({ f, output }) => f === 'read' && output !== undefined);
     expect(reads.length).toBeGreaterThan(0);
-    for (const read of spread(reads, 10)) {
+    for (const read of sampleEvenly(reads, 10)) {
       const changed = operations.map((operation) =>
         operation === read ? { ...operation, output: 9 } : operation,
       );
@@ -82,8 +82,8 @@ describe.skipIf(!areRecordedThere)('a register history in which', () => {
 });
 
 /** The given number of elements, evenly spread over the list. */
-function spread<T>(list: readonly T[], many: number): readonly T[] {
-  const stride = Math.max(1, Math.floor(list.length / many));
+function sampleEvenly<T>(list: readonly T[], count: number): readonly T[] {
+  const stride = Math.max(1, Math.floor(list.length / count));
   return list.filter((_, index) => index % stride === 0);
 }
 

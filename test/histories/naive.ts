@@ -3,35 +3,35 @@ import type { Model, Operation } from '../../src/histories/index.ts';
 
 /** True if some order of all completed operations and a subset of the pending ones is legal. */
 export function naiveCheck<State>(operations: readonly Operation[], model: Model<State>): boolean {
-  const responded = operations.filter(({ returned }) => returned !== undefined);
+  const completed = operations.filter(({ returned }) => returned !== undefined);
   const pending = operations.filter(({ returned }) => returned === undefined);
-  return subsets(pending).some((happened) =>
-    permutations([...responded, ...happened]).some((order) => isLegal(order, model)),
+  return subsets(pending).some((included) =>
+    permutations([...completed, ...included]).some((order) => isLegal(order, model)),
   );
 }
 
 /** True if the order respects real time and the model allows every response. Without keys there is one object. */
 export function isLegal<State>(order: readonly Operation[], model: Model<State>): boolean {
-  return keepsRealTime(order) && endsOf(order, model).length > 0;
+  return respectsRealTime(order) && finalStates(order, model).length > 0;
 }
 
 /** An operation that returned before another was invoked precedes it. */
-function keepsRealTime(order: readonly Operation[]): boolean {
-  return order.every((late, place) =>
-    order.slice(0, place).every(({ invoked }) => !((late.returned ?? Infinity) < invoked)),
+function respectsRealTime(order: readonly Operation[]): boolean {
+  return order.every((late, position) =>
+    order.slice(0, position).every(({ invoked }) => !((late.returned ?? Infinity) < invoked)),
   );
 }
 
 /** The states in which the order may end, each key with a state of its own. */
-function endsOf<State>(order: readonly Operation[], model: Model<State>): readonly unknown[] {
-  let worlds: readonly Readonly<Record<string, State>>[] = [{}];
+function finalStates<State>(order: readonly Operation[], model: Model<State>): readonly unknown[] {
+  let candidates: readonly Readonly<Record<string, State>>[] = [{}];
   for (const operation of order) {
     const key = JSON.stringify(model.key?.(operation) ?? null);
-    worlds = worlds.flatMap((world) =>
+    candidates = candidates.flatMap((world) =>
       model.step(world[key] ?? model.init, operation).map((state) => ({ ...world, [key]: state })),
     );
   }
-  return worlds;
+  return candidates;
 }
 
 function subsets<T>(list: readonly T[]): readonly (readonly T[])[] {

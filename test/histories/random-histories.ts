@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { kv, type Model, type Operation, register } from '../../src/histories/index.ts';
 
 /** A counter that nondeterministically grows by one or two with each roll. */
-const dice: Model<number> = {
+const randomCounter: Model<number> = {
   name: 'dice',
   init: 0,
   step: (n, { f, output }) => {
@@ -13,7 +13,7 @@ const dice: Model<number> = {
 };
 
 /** A register that may keep a write, lose it, or forget everything. */
-const sieve: Model<number> = {
+const lossyRegister: Model<number> = {
   name: 'sieve',
   init: 0,
   step: (value, { f, input, output }) => {
@@ -33,27 +33,30 @@ const queue: Model<readonly number[]> = {
   },
 };
 
-type What = Pick<Operation, 'f' | 'key' | 'input' | 'output'>;
+type CallData = Pick<Operation, 'f' | 'key' | 'input' | 'output'>;
 
 const small = fc.integer({ min: 0, max: 2 });
 const letter = fc.constantFrom('a', 'b');
-const of = (f: string, input: fc.Arbitrary<What['input']>, output: fc.Arbitrary<What['output']>) =>
-  fc.record({ f: fc.constant(f), input, output });
-const nothing = fc.constant(null);
+const callOf = (
+  f: string,
+  input: fc.Arbitrary<CallData['input']>,
+  output: fc.Arbitrary<CallData['output']>,
+) => fc.record({ f: fc.constant(f), input, output });
+const nil = fc.constant(null);
 
 /** A model, and a generator of calls to it. */
 interface Subject {
   readonly model: Model<unknown>;
-  readonly calls: fc.Arbitrary<What>;
+  readonly calls: fc.Arbitrary<CallData>;
 }
 
 export const subjects: Readonly<Record<string, Subject>> = {
   register: {
     model: register,
     calls: fc.oneof(
-      of('read', nothing, fc.oneof(small, nothing)),
-      of('write', small, nothing),
-      of('cas', fc.tuple(small, small), fc.constantFrom(true, false, undefined)),
+      callOf('read', nil, fc.oneof(small, nil)),
+      callOf('write', small, nil),
+      callOf('cas', fc.tuple(small, small), fc.constantFrom(true, false, undefined)),
     ),
   },
   kv: {
@@ -62,42 +65,39 @@ export const subjects: Readonly<Record<string, Subject>> = {
       .tuple(
         fc.constantFrom('x', 'y'),
         fc.oneof(
-          of('get', nothing, fc.constantFrom('', 'a', 'b', 'ab', 'ba', 'aa')),
-          of('put', letter, nothing),
-          of('append', letter, nothing),
+          callOf('get', nil, fc.constantFrom('', 'a', 'b', 'ab', 'ba', 'aa')),
+          callOf('put', letter, nil),
+          callOf('append', letter, nil),
         ),
       )
       .map(([key, subject]) => ({ ...subject, key })),
   },
   dice: {
-    model: dice,
-    calls: fc.oneof(
-      of('roll', nothing, nothing),
-      of('read', nothing, fc.integer({ min: 0, max: 5 })),
-    ),
+    model: randomCounter,
+    calls: fc.oneof(callOf('roll', nil, nil), callOf('read', nil, fc.integer({ min: 0, max: 5 }))),
   },
   sieve: {
-    model: sieve,
-    calls: fc.oneof(of('write', small, nothing), of('read', nothing, small)),
+    model: lossyRegister,
+    calls: fc.oneof(callOf('write', small, nil), callOf('read', nil, small)),
   },
   queue: {
     model: queue,
-    calls: fc.oneof(of('put', small, nothing), of('take', nothing, fc.oneof(small, nothing))),
+    calls: fc.oneof(callOf('put', small, nil), callOf('take', nil, fc.oneof(small, nil))),
   },
 };
 
 /** At most six operations within twelve time steps; one in five never returns. */
 export function histories({ calls }: Subject): fc.Arbitrary<readonly Operation[]> {
-  const lasting = fc.oneof(
+  const duration = fc.oneof(
     { arbitrary: fc.integer({ min: 0, max: 6 }), weight: 4 },
     { arbitrary: fc.constant(undefined), weight: 1 },
   );
   const operation = fc
-    .tuple(calls, fc.nat(3), fc.nat(12), lasting)
-    .map(([{ output, ...what }, process, invoked, lasts]): Operation => {
-      const call = { process, ...what, invoked };
-      if (lasts === undefined) return call;
-      const returned = invoked + lasts;
+    .tuple(calls, fc.nat(3), fc.nat(12), duration)
+    .map(([{ output, ...callData }, process, invoked, length]): Operation => {
+      const call = { process, ...callData, invoked };
+      if (length === undefined) return call;
+      const returned = invoked + length;
       return output === undefined ? { ...call, returned } : { ...call, output, returned };
     });
   return fc.array(operation, { minLength: 1, maxLength: 6 });

@@ -307,7 +307,7 @@ describe('an operation that the model does not support is rejected', () => {
   });
 
   test('a step that mutates its state throws, instead of corrupting earlier states', () => {
-    const careless = {
+    const mutatingModel = {
       name: 'careless',
       init: [0],
       step: (items: number[]) => {
@@ -315,6 +315,6 @@ describe('an operation that the model does not support is rejected', () => {
         return [items];
       },
     };
-    expect(() => checkHistory([call], careless)).toThrow(TypeError);
+    expect(() => checkHistory([call], mutatingModel)).toThrow(TypeError);
   });
 });

@@ -3,9 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { checkHistory, type Operation } from '../../src/histories/index.ts';
 import { isLegal } from './naive.ts';
 import {
-  areRecordedThere,
   expected,
   recordedFiles as files,
+  hasRecordedData,
   modelOf,
   recorded,
 } from './recorded.ts';
@@ -13,7 +13,7 @@ import {
 /** A regression limit: twice the measured number of steps, so that a slower search fails the test. */
 const hardest = { file: 'etcd/etcd_002.log', maxSteps: 78_584 };
 
-describe.skipIf(!areRecordedThere)('the recorded histories', () => {
+describe.skipIf(!hasRecordedData)('the recorded histories', () => {
   test('are 56, of both kinds', () => {
     expect(files.length).toBe(56);
     expect(files.filter((file) => expected[file] === 'linearizable').length).toBe(13);
@@ -43,8 +43,8 @@ describe.skipIf(!areRecordedThere)('the recorded histories', () => {
       if (explanation === undefined) continue;
       const operations = full.filter(({ key }) => key === explanation.key);
       const end = explanation.blocked.returned as number;
-      expect(checkHistory(cut(operations, end - 1), modelOf(file)).verdict).toBe('holds');
-      expect(checkHistory(cut(operations, end), modelOf(file)).verdict).toBe('violated');
+      expect(checkHistory(truncateAt(operations, end - 1), modelOf(file)).verdict).toBe('holds');
+      expect(checkHistory(truncateAt(operations, end), modelOf(file)).verdict).toBe('violated');
       violated++;
     }
     expect(violated).toBe(43);
@@ -60,7 +60,7 @@ describe.skipIf(!areRecordedThere)('the recorded histories', () => {
 });
 
 /** A pending call keeps its response, but may never take effect. The etcd logs count time in lines. */
-function cut(operations: readonly Operation[], at: number): readonly Operation[] {
+function truncateAt(operations: readonly Operation[], at: number): readonly Operation[] {
   return operations
     .filter(({ invoked }) => invoked <= at)
     .map((operation) => {

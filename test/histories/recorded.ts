@@ -15,7 +15,7 @@ import {
 } from '../../src/histories/index.ts';
 import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
-export const areRecordedThere = hasSharedData('histories/expected.json');
+export const hasRecordedData = hasSharedData('histories/expected.json');
 
 export function textOf(file: string): string {
   return readFileSync(sharedPath(`histories/${file}`), 'utf8');
@@ -23,10 +23,10 @@ export function textOf(file: string): string {
 
 /** The verdict of porcupine's tests for each file; empty if the files are missing. */
 export const expected: Readonly<Record<string, 'linearizable' | 'not-linearizable'>> =
-  areRecordedThere ? JSON.parse(textOf('expected.json')) : {};
+  hasRecordedData ? JSON.parse(textOf('expected.json')) : {};
 
 /** Without the data, one placeholder, so that a table of tests over the files is still reported as skipped. */
-export const recordedFiles = areRecordedThere ? Object.keys(expected) : ['each recorded history'];
+export const recordedFiles = hasRecordedData ? Object.keys(expected) : ['each recorded history'];
 
 export function recorded(file: string): readonly Operation[] {
   return readHistory(textOf(file), file).operations;

@@ -1,12 +1,12 @@
 /** Histories of a correct register, as seen by clients that call at random times. */
 import type { Operation } from '../../src/histories/index.ts';
 
-/** Numbers from 0 up to `below`, the same for each seed (a linear congruential generator). */
-export function numbers(seed: number): (below: number) => number {
+/** Numbers from 0 up to `bound`, the same for each seed (a linear congruential generator). */
+export function numbers(seed: number): (bound: number) => number {
   let state = seed;
-  return (below) => {
+  return (bound) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
+    return Math.floor((state / 2 ** 32) * bound);
   };
 }
 
@@ -25,14 +25,14 @@ export function registerHistory(
   seed: number,
 ): readonly Operation[] {
   const random = numbers(seed);
-  const free = Array(clients).fill(0) as number[];
+  const freeAt = Array(clients).fill(0) as number[];
   const effects: { at: number; operation: Operation; isLost: boolean; end: number }[] = [];
   for (let index = 0; index < operations; index++) {
-    const client = free.indexOf(Math.min(...free));
-    const invoked = (free[client] as number) + random(50);
+    const client = freeAt.indexOf(Math.min(...freeAt));
+    const invoked = (freeAt[client] as number) + random(50);
     const at = invoked + random(100);
     const end = at + random(100);
-    free[client] = end + 1;
+    freeAt[client] = end + 1;
     const input = values === undefined ? index : random(values);
     const call = [
       { f: 'write', input },

@@ -24,7 +24,7 @@ interface ClientHistory {
 
 export type History = Readonly<Record<string, ClientHistory>>;
 
-const unused: ClientHistory = { completed: [], open: null };
+const emptyClient: ClientHistory = { completed: [], open: null };
 const empty: History = {};
 
 /** Marks: `invoked` with the operation, `returned` with the result. */
@@ -32,11 +32,11 @@ export const historyObserver: Observer<History> = {
   initial: empty,
   on: (history, mark) => ({
     ...history,
-    [mark.process]: followed(history, history[mark.process] ?? unused, mark),
+    [mark.process]: applyMark(history, history[mark.process] ?? emptyClient, mark),
   }),
 };
 
-function followed(
+function applyMark(
   history: History,
   client: ClientHistory,
   { name, process, data }: ObservedMark,
@@ -73,8 +73,8 @@ export function isLinearizable(history: History): boolean {
       const next = completed[position] ?? (position === completed.length ? open : null);
       if (next === null || !hasSeen(next, result)) continue;
       const { operation } = next;
-      const known = 'result' in next ? (next as Completed).result : value;
-      if (operation.type === 'read' && known !== value) continue;
+      const returnedValue = 'result' in next ? (next as Completed).result : value;
+      if (operation.type === 'read' && returnedValue !== value) continue;
       const after = operation.type === 'write' ? operation.value : value;
       if (search({ ...result, [name]: position + 1 }, after)) return true;
     }

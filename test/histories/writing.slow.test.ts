@@ -8,25 +8,25 @@ import {
   writeHistory,
 } from '../../src/histories/index.ts';
 import { histories, subjects } from './random-histories.ts';
-import { areRecordedThere, modelOf, recorded, recordedFiles, textOf } from './recorded.ts';
+import { hasRecordedData, modelOf, recorded, recordedFiles, textOf } from './recorded.ts';
 
-function again(operations: readonly Operation[]): readonly Operation[] {
+function roundTrip(operations: readonly Operation[]): readonly Operation[] {
   return readHistory(writeHistory(operations)).operations;
 }
 
-function inOrder(operations: readonly Operation[]): readonly Operation[] {
+function sortOperations(operations: readonly Operation[]): readonly Operation[] {
   return [...operations].sort((a, b) => a.invoked - b.invoked);
 }
 
 describe('a history survives a write and read round trip', () => {
-  test.skipIf(!areRecordedThere).each(recordedFiles)('%s', (file) => {
+  test.skipIf(!hasRecordedData).each(recordedFiles)('%s', (file) => {
     const operations = recorded(file);
-    const back = again(operations);
-    expect(again(back)).toEqual(back);
-    expect(back.map(({ invoked: _, returned: __, ...what }) => what)).toEqual(
-      operations.map(({ invoked: _, returned: __, ...what }) => what),
+    const parsed = roundTrip(operations);
+    expect(roundTrip(parsed)).toEqual(parsed);
+    expect(parsed.map(({ invoked: _, returned: __, ...fields }) => fields)).toEqual(
+      operations.map(({ invoked: _, returned: __, ...fields }) => fields),
     );
-    expect(checkHistory(back, modelOf(file)).steps).toBe(
+    expect(checkHistory(parsed, modelOf(file)).steps).toBe(
       checkHistory(operations, modelOf(file)).steps,
     );
   });
@@ -37,10 +37,10 @@ describe('a history survives a write and read round trip', () => {
     fc.assert(
       fc.property(histories(subject), (random) => {
         // A call with an input and an empty response is written with that input, as Jepsen does.
-        const operations = inOrder(random).map((item) =>
+        const operations = sortOperations(random).map((item) =>
           item.output === null && item.input !== null ? { ...item, output: item.input } : item,
         );
-        const back = again(operations);
+        const parsed = roundTrip(operations);
         const isKnown = operations.every(
           (operation) =>
             operation.f !== 'cas' ||
@@ -49,7 +49,7 @@ describe('a history survives a write and read round trip', () => {
         );
         if (!isKnown) return;
         exact++;
-        expect(back).toEqual(operations);
+        expect(parsed).toEqual(operations);
       }),
       { seed: 14_84, numRuns },
     );
@@ -81,7 +81,7 @@ describe('a history survives a write and read round trip', () => {
       { process: 3, f: 'cas', input: [1, 2], output: true, invoked: 6, returned: 7 },
       { process: 3, f: 'cas', input: [1, 2], output: false, invoked: 8, returned: 9 },
     ];
-    expect(again(operations)).toEqual(operations);
+    expect(roundTrip(operations)).toEqual(operations);
   });
 });
 
@@ -104,7 +104,7 @@ describe('the text', () => {
     );
   });
 
-  test.skipIf(!areRecordedThere)(
+  test.skipIf(!hasRecordedData)(
     "in porcupine's format matches its own key-value histories character for character",
     () => {
       const text = textOf('kv/c10-ok.txt');

@@ -11,8 +11,10 @@ export const solutions: Readonly<Record<string, Rules>> = {
 };
 
 /** Grades the reference solution with some rules replaced, on one requirement (from 1) or on all. */
-export function gradeOf(lab: string, rules: Rules, only?: number): Grade {
-  const full = labs[lab] as Lab;
-  const requirements = full.requirements.filter((_, index) => (only ?? index + 1) === index + 1);
-  return grade({ ...full, requirements }, { ...solutions[lab], ...rules }, 'rules.ts');
+export function gradeOf(lab: string, rules: Rules, requirement?: number): Grade {
+  const fullLab = labs[lab] as Lab;
+  const requirements = fullLab.requirements.filter(
+    (_, index) => (requirement ?? index + 1) === index + 1,
+  );
+  return grade({ ...fullLab, requirements }, { ...solutions[lab], ...rules }, 'rules.ts');
 }

@@ -20,7 +20,9 @@ test('a rule that is right in one case gets those points, also with the earlier 
     decision: 'abort',
     tell: participants,
   });
-  const points = [4, 5].map((only) => gradeOf('1-recovery', { restartCoordinator }, only).points);
+  const points = [4, 5].map(
+    (requirement) => gradeOf('1-recovery', { restartCoordinator }, requirement).points,
+  );
   expect(points).toEqual([2, 0]);
 });
 

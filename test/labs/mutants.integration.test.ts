@@ -32,7 +32,9 @@ const requirementsOf: Readonly<Record<string, readonly number[]>> = {
 
 function losesPoints({ lab, rule, rules }: Mutant): boolean {
   const all = (labs[lab] as Lab).requirements.map((_, index) => index + 1);
-  return (requirementsOf[rule] ?? all).some((only) => gradeOf(lab, rules, only).points === 0);
+  return (requirementsOf[rule] ?? all).some(
+    (requirement) => gradeOf(lab, rules, requirement).points === 0,
+  );
 }
 
 test('every lab has mutants, and every listed exception is one of them', () => {

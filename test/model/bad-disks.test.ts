@@ -22,18 +22,21 @@ function disk(actions: Actions): AnySystem {
     SAVED: [emit(mark('saved'))],
     FAILED: [emit(mark('failed')), emit(send('b', { type: 'SORRY' }))],
   };
-  const again = { event: { type: 'AGAIN' } };
+  const chooseAgain = { event: { type: 'AGAIN' } };
   return defineSystem({
     name: 'disk',
     nodes: () => ({
-      a: defineProcess({ machine: machineWithActions('a', on), choices: [...choices, again] }),
+      a: defineProcess({
+        machine: machineWithActions('a', on),
+        choices: [...choices, chooseAgain],
+      }),
       b: defineProcess({ machine: machineWithActions('b', {}) }),
     }),
   });
 }
 
 const choose: Decision = { type: 'choose', process: 'a', event: go };
-const again: Decision = { type: 'choose', process: 'a', event: { type: 'AGAIN' } };
+const chooseAgain: Decision = { type: 'choose', process: 'a', event: { type: 'AGAIN' } };
 const durable: Decision = { type: 'durable', node: 'a' };
 const lost: Decision = { type: 'loseForce', node: 'a' };
 const failed: Decision = { type: 'failWrite', node: 'a' };
@@ -51,10 +54,10 @@ test('a property cannot change a list of records in place, however long it is', 
 });
 
 describe('a lost force', () => {
-  const forcing = disk([emit(write('f', 'forced')), emit(send('b', { type: 'X' }))]);
+  const forcedWriteSystem = disk([emit(write('f', 'forced')), emit(send('b', { type: 'X' }))]);
 
   test('looks like a completed write to the machine', () => {
-    const { lines, state, view } = runOf(forcing, choose, lost);
+    const { lines, state, view } = runOf(forcedWriteSystem, choose, lost);
     expect(lines).toEqual(['durable', 'send b X']);
     expect(inFlight(state)).toEqual(['X']);
     // The view reports which records would really survive a crash.
@@ -64,10 +67,12 @@ describe('a lost force', () => {
 
   test('may or may not survive a crash', () => {
     for (const tail of [0, 1]) {
-      const { view } = runOf(forcing, choose, lost, crash, restart(tail));
+      const { view } = runOf(forcedWriteSystem, choose, lost, crash, restart(tail));
       expect(view.records('a').durable).toEqual(['f'].slice(0, tail));
     }
-    expect(() => runOf(forcing, choose, durable, crash, restart(1))).toThrow('has 0 entries');
+    expect(() => runOf(forcedWriteSystem, choose, durable, crash, restart(1))).toThrow(
+      'has 0 entries',
+    );
   });
 
   test('arrives by its completion event', () => {
@@ -76,12 +81,12 @@ describe('a lost force', () => {
   });
 
   test('is repaired by a later successful force', () => {
-    const honest = runOf(forcing, choose, durable, again, durable);
-    const belied = runOf(forcing, choose, lost, again, durable);
-    const { faults } = honest.state;
-    expect(belied.view.records('a')).toEqual({ durable: ['f', 'again'], tail: [] });
-    expect(stateKey(belied.instance, { ...belied.state, faults })).toBe(
-      stateKey(honest.instance, honest.state),
+    const durableRun = runOf(forcedWriteSystem, choose, durable, chooseAgain, durable);
+    const lostForceRun = runOf(forcedWriteSystem, choose, lost, chooseAgain, durable);
+    const { faults } = durableRun.state;
+    expect(lostForceRun.view.records('a')).toEqual({ durable: ['f', 'again'], tail: [] });
+    expect(stateKey(lostForceRun.instance, { ...lostForceRun.state, faults })).toBe(
+      stateKey(durableRun.instance, durableRun.state),
     );
   });
 
@@ -98,14 +103,14 @@ describe('a lost force', () => {
 });
 
 describe('a failed write without a failure event', () => {
-  const holding = disk([
+  const blockingSystem = disk([
     emit(write('f', 'forced')),
     emit(mark('after')),
     emit(send('b', { type: 'X' })),
   ]);
 
   test('stops the node before any later effect', () => {
-    const { lines, state, view } = runOf(holding, choose, failed);
+    const { lines, state, view } = runOf(blockingSystem, choose, failed);
     expect(lines).toEqual(['failed, stops']);
     expect(view.isUp('a')).toBe(false);
     expect(inFlight(state)).toEqual([]);
@@ -114,9 +119,9 @@ describe('a failed write without a failure event', () => {
 
   test('may have reached the disk all the same', () => {
     for (const tail of [0, 1])
-      expect(runOf(holding, choose, failed, restart(tail)).view.records('a').durable).toEqual(
-        ['f'].slice(0, tail),
-      );
+      expect(
+        runOf(blockingSystem, choose, failed, restart(tail)).view.records('a').durable,
+      ).toEqual(['f'].slice(0, tail));
   });
 
   test('stops also a node that only waits for a completion event', () => {
@@ -125,7 +130,7 @@ describe('a failed write without a failure event', () => {
   });
 
   test('has no crash points between effects', () => {
-    expect(() => runOf(holding, choose, { ...failed, crashAfter: 0 } as Decision)).toThrow(
+    expect(() => runOf(blockingSystem, choose, { ...failed, crashAfter: 0 } as Decision)).toThrow(
       'a performs 0 sends and writes in this step, so it cannot crash after 0 of them',
     );
   });
@@ -167,13 +172,13 @@ describe('a failed write with a failure event', () => {
   });
 
   test('waits like a completion while another forced write blocks the node', () => {
-    const behind = disk([
+    const queuedWriteSystem = disk([
       emit(write('f', 'forced', 'SAVED', 'FAILED')),
       emit(write('g', 'forced')),
       emit(send('b', { type: 'X' })),
     ]);
-    expect(runOf(behind, choose, failed).lines).toEqual(['failed']);
-    expect(runOf(behind, choose, failed, durable).lines).toEqual([
+    expect(runOf(queuedWriteSystem, choose, failed).lines).toEqual(['failed']);
+    expect(runOf(queuedWriteSystem, choose, failed, durable).lines).toEqual([
       'durable',
       'send b X',
       'a gets FAILED',
@@ -181,7 +186,7 @@ describe('a failed write with a failure event', () => {
       'send b SORRY',
     ]);
     // A write that blocks the node has no failure event.
-    expect(runOf(behind, choose, durable, failed).lines).toEqual(['failed, stops']);
+    expect(runOf(queuedWriteSystem, choose, durable, failed).lines).toEqual(['failed, stops']);
   });
 
   test('keeps the records that a compaction would have replaced', () => {
@@ -194,8 +199,8 @@ describe('a failed write with a failure event', () => {
   });
 
   test('needs a completion event too, since a blocked node cannot receive an event', () => {
-    const half = disk([emit(write('f', 'forced', undefined, 'FAILED'))]);
-    expect(() => runOf(half, choose)).toThrow(
+    const failureOnlySystem = disk([emit(write('f', 'forced', undefined, 'FAILED'))]);
+    expect(() => runOf(failureOnlySystem, choose)).toThrow(
       'a names the failure event "FAILED" of a write without a completion event',
     );
   });

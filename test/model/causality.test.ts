@@ -4,7 +4,7 @@ import { type NodeEvent, nodeEvents, type Run, run, type VectorClock } from '../
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** Duplication, loss, crashes and restarts, with equal messages in flight at the same time. */
-const stormy = (seed: number): Run =>
+const faultyRun = (seed: number): Run =>
   run(twoPhaseCommit, {
     seed,
     scenario: 'fault-free',
@@ -23,42 +23,43 @@ function happenedBefore(
   { trace }: Run,
   events: readonly NodeEvent[],
 ): readonly ReadonlySet<number>[] {
-  const underWay: { readonly message: string; readonly sentBy: number }[] = [];
+  const inFlight: { readonly message: string; readonly sentBy: number }[] = [];
   const latestOf = new Map<string, number>();
   const before: Set<number>[] = [];
   const text = (envelope: { from: string; to: string; message: object }): string =>
     JSON.stringify([envelope.from, envelope.to, envelope.message]);
-  const take = (message: string, stays: boolean): number => {
-    const place = underWay.findIndex((candidate) => candidate.message === message);
-    const { sentBy } = underWay[place] ?? { sentBy: -1 };
-    if (!stays) underWay.splice(place, 1);
+  const consume = (message: string, isDuplicate: boolean): number => {
+    const position = inFlight.findIndex((candidate) => candidate.message === message);
+    const { sentBy } = inFlight[position] ?? { sentBy: -1 };
+    if (!isDuplicate) inFlight.splice(position, 1);
     return sentBy;
   };
-  const happen = (event: number, causes: readonly number[]): void => {
-    const own = new Set<number>();
+  const recordEvent = (event: number, causes: readonly number[]): void => {
+    const ancestors = new Set<number>();
     for (const cause of causes) {
-      own.add(cause);
-      for (const earlier of before[cause] ?? []) own.add(earlier);
+      ancestors.add(cause);
+      for (const earlier of before[cause] ?? []) ancestors.add(earlier);
     }
-    before[event] = own;
+    before[event] = ancestors;
     const { node, effects } = events[event] as NodeEvent;
     latestOf.set(node, event);
     for (const effect of effects)
-      if (effect.type === 'send') underWay.push({ message: text(effect.envelope), sentBy: event });
+      if (effect.type === 'send') inFlight.push({ message: text(effect.envelope), sentBy: event });
   };
   const latest = (node: string): readonly number[] => {
     const event = latestOf.get(node);
     return event === undefined ? [] : [event];
   };
   const starts = events.filter(({ index }) => index === undefined).length;
-  for (let event = 0; event < starts; event++) happen(event, []);
+  for (let event = 0; event < starts; event++) recordEvent(event, []);
   let event = starts;
   for (const [index, { decision }] of trace.entries()) {
-    if (decision.type === 'drop') take(text(decision), false);
+    if (decision.type === 'drop') consume(text(decision), false);
     if (events[event]?.index !== index) continue;
     const causes = [...latest(events[event]?.node ?? '')];
-    if (decision.type === 'deliver') causes.push(take(text(decision), decision.duplicate === true));
-    happen(event++, causes);
+    if (decision.type === 'deliver')
+      causes.push(consume(text(decision), decision.duplicate === true));
+    recordEvent(event++, causes);
   }
   expect(before).toHaveLength(events.length);
   return before;
@@ -74,15 +75,15 @@ test('e happened before f exactly when the clock of e is less than that of f', (
   let concurrent = 0;
   let ordered = 0;
   for (let seed = 0; seed < 20; seed++) {
-    const result = stormy(seed);
+    const result = faultyRun(seed);
     const events = nodeEvents(result);
     const before = happenedBefore(result, events);
     for (const [f, { clock }] of events.entries())
-      for (const [e, { clock: other }] of events.entries()) {
-        const isBefore = before[f]?.has(e) === true;
-        if (isLess(other, clock) !== isBefore) expect.fail(`seed ${seed}: ${e} and ${f}`);
+      for (const [eventIndex, { clock: other }] of events.entries()) {
+        const isBefore = before[f]?.has(eventIndex) === true;
+        if (isLess(other, clock) !== isBefore) expect.fail(`seed ${seed}: ${eventIndex} and ${f}`);
         if (isBefore) ordered++;
-        else if (before[e]?.has(f) !== true) concurrent++;
+        else if (before[eventIndex]?.has(f) !== true) concurrent++;
       }
   }
   expect(Math.min(concurrent, ordered)).toBeGreaterThan(1000);
@@ -91,7 +92,7 @@ test('e happened before f exactly when the clock of e is less than that of f', (
 test('a node counts each of its own events once, and nobody else counts them', () => {
   for (let seed = 0; seed < 20; seed++) {
     const counts = new Map<string, number>();
-    for (const { node, clock } of nodeEvents(stormy(seed))) {
+    for (const { node, clock } of nodeEvents(faultyRun(seed))) {
       counts.set(node, (counts.get(node) ?? 0) + 1);
       expect(clock[node]).toBe(counts.get(node));
       for (const [other, count] of Object.entries(clock))

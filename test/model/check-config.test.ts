@@ -28,7 +28,7 @@ function stateAfter(...decisions: readonly Decision[]): State {
   return state;
 }
 
-function possible(state: State, timing: UntimedTiming, scope: Scope = {}): string[] {
+function enabledIn(state: State, timing: UntimedTiming, scope: Scope = {}): string[] {
   const full = fullScope({ loss: false, duplication: false, ...scope }, {}, instance.network);
   return enabledDecisions(instance, state, { timing, scope: full }).map(describeDecision);
 }
@@ -49,8 +49,8 @@ const timers = (lines: readonly string[]): string[] =>
 
 describe('asynchronous timing', () => {
   test('lets an armed timer fire at any moment', () => {
-    expect(timers(possible(stateAfter(), 'asynchronous'))).toEqual(['p1', 'p2']);
-    expect(timers(possible(stateAfter(begin), 'asynchronous'))).toEqual([
+    expect(timers(enabledIn(stateAfter(), 'asynchronous'))).toEqual(['p1', 'p2']);
+    expect(timers(enabledIn(stateAfter(begin), 'asynchronous'))).toEqual([
       'coordinator',
       'p1',
       'p2',
@@ -60,27 +60,27 @@ describe('asynchronous timing', () => {
 
 describe('synchronous timing', () => {
   test('lets no timer fire while a message is in transit or a step is open', () => {
-    expect(timers(possible(stateAfter(begin), 'synchronous'))).toEqual([]);
+    expect(timers(enabledIn(stateAfter(begin), 'synchronous'))).toEqual([]);
     expect(
-      timers(possible(stateAfter(begin, prepare('p1'), prepare('p2')), 'synchronous')),
+      timers(enabledIn(stateAfter(begin, prepare('p1'), prepare('p2')), 'synchronous')),
     ).toEqual([]);
   });
 
   test('makes even a timer without suspects wait for the last message', () => {
     const yes: Decision = { type: 'choose', process: 'p1', event: { type: 'CAN_COMMIT' } };
     const voted = stateAfter(begin, prepare('p1'), yes, { type: 'durable', node: 'p1' });
-    expect(timers(possible(voted, 'asynchronous'))).toContain('p1');
-    expect(timers(possible(voted, 'synchronous'))).toEqual([]);
+    expect(timers(enabledIn(voted, 'asynchronous'))).toContain('p1');
+    expect(timers(enabledIn(voted, 'synchronous'))).toEqual([]);
   });
 
   test('lets a timeout on a peer fire only when that peer is down or cut off', () => {
     // The `patience` timeout suspects the coordinator, which is up.
-    expect(timers(possible(stateAfter(), 'synchronous'))).toEqual([]);
+    expect(timers(enabledIn(stateAfter(), 'synchronous'))).toEqual([]);
     const down = stateAfter({ type: 'crash', node: 'coordinator' });
-    expect(timers(possible(down, 'synchronous'))).toEqual(['p1', 'p2']);
+    expect(timers(enabledIn(down, 'synchronous'))).toEqual(['p1', 'p2']);
     for (const links of [[['coordinator', 'p1']], [['p1', 'coordinator']]] as const) {
       const cut = stateAfter({ type: 'cut', links });
-      expect(timers(possible(cut, 'synchronous'))).toEqual(['p1']);
+      expect(timers(enabledIn(cut, 'synchronous'))).toEqual(['p1']);
     }
   });
 
@@ -101,10 +101,10 @@ describe('synchronous timing', () => {
     const yes: Decision = { type: 'choose', process: 'p2', event: { type: 'CAN_COMMIT' } };
     const durable: Decision = { type: 'durable', node: 'p2' };
     const waiting = [begin, prepare('p2'), yes, durable, vote] as const;
-    expect(timers(possible(stateAfter(crash, ...waiting, drop), 'synchronous'))).toContain(
+    expect(timers(enabledIn(stateAfter(crash, ...waiting, drop), 'synchronous'))).toContain(
       'coordinator',
     );
-    expect(timers(possible(stateAfter(...waiting), 'synchronous'))).not.toContain('coordinator');
+    expect(timers(enabledIn(stateAfter(...waiting), 'synchronous'))).not.toContain('coordinator');
   });
 
   test('lets every timer fire if no other progress is possible', () => {
@@ -115,13 +115,13 @@ describe('synchronous timing', () => {
       message: { type: 'PREPARE' },
     }));
     // Both requests are lost: all nodes are up, and no message or step is pending.
-    expect(timers(possible(stateAfter(begin, ...lost), 'synchronous', { loss: true }))).toEqual([
+    expect(timers(enabledIn(stateAfter(begin, ...lost), 'synchronous', { loss: true }))).toEqual([
       'coordinator',
       'p1',
       'p2',
     ]);
     // Before BEGIN, the operation is still enabled.
-    expect(timers(possible(stateAfter(), 'synchronous'))).toEqual([]);
+    expect(timers(enabledIn(stateAfter(), 'synchronous'))).toEqual([]);
     // An in-doubt participant keeps inquiring without a response, which changes nothing.
     const inDoubt = stateAfter(
       begin,
@@ -136,7 +136,7 @@ describe('synchronous timing', () => {
       },
       ...lost.slice(1),
     );
-    expect(timers(possible(inDoubt, 'synchronous', { loss: true }))).toEqual([
+    expect(timers(enabledIn(inDoubt, 'synchronous', { loss: true }))).toEqual([
       'p1',
       'coordinator',
       'p2',
@@ -163,7 +163,7 @@ describe('synchronous timing', () => {
 
 describe('a scope', () => {
   const count = (state: State, scope: Scope, subject: RegExp): number =>
-    possible(state, 'asynchronous', scope).filter((line) => subject.test(line)).length;
+    enabledIn(state, 'asynchronous', scope).filter((line) => subject.test(line)).length;
 
   test('bounds crashes, restarts, partitions, disk losses, loss and duplication', () => {
     const down = stateAfter({ type: 'crash', node: 'p1' });
@@ -194,10 +194,10 @@ describe('a scope', () => {
 
   test('enables the loss of undeliverable messages even on a reliable network', () => {
     const cut = stateAfter(begin, { type: 'cut', links: [['coordinator', 'p1']] });
-    expect(possible(cut, 'asynchronous').filter((line) => line.startsWith('drop'))).toEqual([
+    expect(enabledIn(cut, 'asynchronous').filter((line) => line.startsWith('drop'))).toEqual([
       'drop coordinator -> p1 PREPARE (cut)',
     ]);
-    expect(possible(cut, 'asynchronous')).not.toContain('deliver coordinator -> p1 PREPARE');
+    expect(enabledIn(cut, 'asynchronous')).not.toContain('deliver coordinator -> p1 PREPARE');
   });
 
   test('has defaults, parses command-line strings, and has a description', () => {
@@ -223,7 +223,7 @@ describe('a scope', () => {
     );
   });
 
-  const wrong: readonly (readonly [object, RegExp])[] = [
+  const invalidInputs: readonly (readonly [object, RegExp])[] = [
     [{ crahses: 1 }, /a scope has no bound "crahses"; did you mean "crashes"\?/],
     [{ crashes: -1 }, /crashes is -1; it must be a whole number, 0 or more/],
     [{ crashes: 'many' }, /crashes is "many"/],
@@ -231,7 +231,7 @@ describe('a scope', () => {
     [{ loss: 'perhaps' }, /loss is "perhaps"; it must be true or false/],
   ];
   test('that is invalid gives a one-line error', () => {
-    for (const [scope, sentence] of wrong)
+    for (const [scope, sentence] of invalidInputs)
       expect(() => fullScope(scope as never, {}, networkSemantics({}, 'x'))).toThrow(sentence);
   });
 });
@@ -263,7 +263,7 @@ describe('parameters', () => {
     });
   });
 
-  const wrong: readonly (readonly [object, RegExp])[] = [
+  const invalidInputs: readonly (readonly [object, RegExp])[] = [
     [{ server: 1 }, /system "shop" has no parameter "server"; did you mean "servers"\?/],
     [{ servers: 8 }, /parameter servers of "shop" is 8; it must be a whole number from 1 to 7/],
     [{ servers: 1.5 }, /is 1\.5; it must be a whole number/],
@@ -275,6 +275,6 @@ describe('parameters', () => {
     [{ constructor: 1 }, /has no parameter "constructor"/],
   ];
   test('that are invalid give a one-line error', () => {
-    for (const [input, sentence] of wrong) expect(() => values(input)).toThrow(sentence);
+    for (const [input, sentence] of invalidInputs) expect(() => values(input)).toThrow(sentence);
   });
 });

@@ -14,18 +14,18 @@ const historyOf = (...marks: readonly (readonly [name: string, call: string])[])
   );
 
 test('operations with call ids are ordered only by their responses, not by their client', () => {
-  const placed = timedCalls(
+  const timed = timedCalls(
     historyOf(['invoked', 'a'], ['invoked', 'b'], ['returned', 'b'], ['invoked', 'd']),
   );
-  const byCall = new Map(placed.map((item) => [item.process, item]));
+  const byCall = new Map(timed.map((item) => [item.process, item]));
   expect(byCall.get('a')?.returned).toBeUndefined();
   expect(byCall.get('b')?.returned).toBeLessThan(byCall.get('d')?.invoked ?? 0);
-  expect(placed).toHaveLength(3);
+  expect(timed).toHaveLength(3);
 });
 
 test('a retried operation is the same operation, until its first response', () => {
   const once = historyOf(['invoked', 'a'], ['invoked', 'b'], ['returned', 'b'], ['returned', 'a']);
-  const again = historyOf(
+  const repeated = historyOf(
     ['invoked', 'a'],
     ['invoked', 'b'],
     ['returned', 'b'],
@@ -34,6 +34,6 @@ test('a retried operation is the same operation, until its first response', () =
     ['invoked', 'a'],
     ['returned', 'a'],
   );
-  expect(again).toEqual(once);
+  expect(repeated).toEqual(once);
   expect(() => historyOf(['returned', 'a'])).toThrow('without a pending operation');
 });

@@ -62,8 +62,10 @@ test('a variant that patches the machine may bring rules of its own', () => {
 test('property names must be unique, in a list and in a function', () => {
   const sentence = 'has two properties called "same"; property names must be unique';
   const nodes = () => ({ door: defineProcess({ machine }) });
-  const same = () => invariant('same', () => true);
-  expect(() => defineSystem({ name: 'x', nodes, properties: [same(), same()] })).toThrow(sentence);
+  const sameNamed = () => invariant('same', () => true);
+  expect(() => defineSystem({ name: 'x', nodes, properties: [sameNamed(), sameNamed()] })).toThrow(
+    sentence,
+  );
   expect(() =>
     defineTransitionSystem({
       name: 'x',
@@ -72,7 +74,9 @@ test('property names must be unique, in a list and in a function', () => {
       properties: ({ invariant }) => [invariant('same', () => true), invariant('same', () => true)],
     }),
   ).toThrow(sentence);
-  expect(() => variant(door, 'twice', { properties: [same(), same()] })).toThrow(sentence);
+  expect(() => variant(door, 'twice', { properties: [sameNamed(), sameNamed()] })).toThrow(
+    sentence,
+  );
 });
 
 test('a transition system has no decisions, so it rejects the `without` option', () => {

@@ -16,8 +16,8 @@ test('a long list has the same digest whatever lists came before it', () => {
   }));
   const lists = fc.array(fc.array(fc.constantFrom(...words), { minLength: 10, maxLength: 40 }));
   fc.assert(
-    fc.property(lists, (given) => {
-      const all = given.flatMap((list) => [list, [...words.slice(0, 20), ...list]]);
+    fc.property(lists, (inputs) => {
+      const all = inputs.flatMap((list) => [list, [...words.slice(0, 20), ...list]]);
       // Deep copies consist of new objects, so they bypass the cache.
       expect(digestOf(...all)).toBe(digestOf(...all.map((list) => structuredClone(list))));
     }),

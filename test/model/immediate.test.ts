@@ -22,7 +22,7 @@ import {
 } from '../../src/index.ts';
 
 /** Sends one request. The response has the same form as the request. */
-const asking = setup({ types: { emitted: {} as Effect } }).createMachine({
+const clientMachine = setup({ types: { emitted: {} as Effect } }).createMachine({
   id: 'asking',
   initial: 'waiting',
   states: {
@@ -36,7 +36,7 @@ const asking = setup({ types: { emitted: {} as Effect } }).createMachine({
 });
 
 /** A service that fails at random. With `again`, it keeps making choices forever. */
-const serving = setup({
+const serviceMachine = setup({
   types: {
     context: {} as { readonly again: boolean },
     input: {} as { readonly again: boolean },
@@ -72,9 +72,9 @@ const service = defineSystem({
   name: 'service',
   parameters: { again: false },
   nodes: ({ again }) => ({
-    asker: defineProcess({ machine: asking }),
+    asker: defineProcess({ machine: clientMachine }),
     service: defineProcess({
-      machine: serving,
+      machine: serviceMachine,
       input: { again },
       choices: [
         { event: { type: 'SUCCEED' }, weight: 3, immediate: true },
@@ -89,16 +89,21 @@ const service = defineSystem({
   ],
 });
 
-const ask: Decision = { type: 'deliver', from: 'asker', to: 'service', message: { type: 'ASK' } };
+const deliverRequest: Decision = {
+  type: 'deliver',
+  from: 'asker',
+  to: 'service',
+  message: { type: 'ASK' },
+};
 
 describe('an immediate choice', () => {
   const instance = instantiate(service);
   const scope = fullScope({ crashes: 1 }, {}, instance.network);
-  const { state } = apply(instance, initialState(instance).state, ask);
+  const { state } = apply(instance, initialState(instance).state, deliverRequest);
 
   test('is the only enabled decision while it is pending, even excluding faults', () => {
-    const possible = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
-    expect(possible.map(({ type }) => type)).toEqual(['choose', 'choose']);
+    const enabled = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
+    expect(enabled.map(({ type }) => type)).toEqual(['choose', 'choose']);
     expect(() => apply(instance, state, { type: 'crash', node: 'asker' })).toThrow(
       '"crash asker" is not possible here: service has to take an immediate choice first (SUCCEED)',
     );
@@ -160,7 +165,7 @@ describe('an immediate choice', () => {
 
   test('that is enabled in the initial state, or has a delay, is rejected', () => {
     const eager = defineProcess({
-      machine: serving,
+      machine: serviceMachine,
       input: { again: false },
       choices: [{ event: { type: 'FAIL' }, immediate: true, after: { kind: 'constant', ms: 1 } }],
     });

@@ -13,7 +13,7 @@ const nodes = () => ({ valve: defineProcess({ machine }) });
 const safe = invariant('safe', () => true);
 const tight = invariant('tight', ({ all }) => !all.some((item) => item.in('leaking')));
 const system = defineSystem({ name: 'pipe', nodes, properties: [safe], lemmas: [tight] });
-const on = { lemmas: true } as never;
+const withLemmas = { lemmas: true } as never;
 
 const verdicts = ({ properties }: { properties: readonly { name: string; verdict: string }[] }) =>
   properties.map(({ name, verdict }) => `${name} ${verdict}`);
@@ -22,8 +22,8 @@ test('run and check evaluate lemmas only with the parameter', () => {
   expect(verdicts(run(system, { seed: 1 }))).toEqual(['safe holds']);
   expect(verdicts(check(system))).toEqual(['safe holds']);
   expect(run(system, { seed: 1 }).parameters).toEqual({});
-  expect(verdicts(run(system, { seed: 1, parameters: on }))).toContain('tight violated');
-  expect(verdicts(check(system, { parameters: on }))).toContain('tight violated');
+  expect(verdicts(run(system, { seed: 1, parameters: withLemmas }))).toContain('tight violated');
+  expect(verdicts(check(system, { parameters: withLemmas }))).toContain('tight violated');
 });
 
 test('fuzz finds a violated lemma, and its run file replays', () => {
@@ -35,8 +35,8 @@ test('fuzz finds a violated lemma, and its run file replays', () => {
 });
 
 test('fuzz leaves them out on request, and for a variant with other properties', () => {
-  const off = fuzz(system, { runs: 80, parameters: { lemmas: false } as never });
-  expect(verdicts(off)).toEqual(['safe holds']);
+  const withoutLemmas = fuzz(system, { runs: 80, parameters: { lemmas: false } as never });
+  expect(verdicts(withoutLemmas)).toEqual(['safe holds']);
   const other = variant(system, 'other', { properties: [safe] });
   expect(verdicts(fuzz(other, { runs: 80 }))).toEqual(['safe holds']);
 });
@@ -62,7 +62,9 @@ test('the observer is extended only while lemmas are evaluated', () => {
     lemmas: [safe],
   });
   expect(run(counting, { seed: 1 }).end.observed).toEqual({ isExtended: false });
-  expect(run(counting, { seed: 1, parameters: on }).end.observed).toEqual({ isExtended: true });
+  expect(run(counting, { seed: 1, parameters: withLemmas }).end.observed).toEqual({
+    isExtended: true,
+  });
   expect(() => defineSystem({ name: 'pipe', nodes, observeForLemmas: (one) => one })).toThrow(
     /add observe/,
   );
@@ -76,5 +78,5 @@ test('nodes gets only the declared parameters', () => {
       return nodes();
     },
   });
-  expect(run(strict, { seed: 1, parameters: on }).parameters).toEqual({ lemmas: true });
+  expect(run(strict, { seed: 1, parameters: withLemmas }).parameters).toEqual({ lemmas: true });
 });

@@ -36,7 +36,7 @@ const edits = fc.array(
 
 test('versions of a list have the elements, common prefixes and folds of plain copies', () => {
   fc.assert(
-    fc.property(edits, (given) => {
+    fc.property(edits, (editList) => {
       let nextId = 0;
       const newItems = (length: number): List => Array.from({ length }, () => ({ id: nextId++ }));
       const ids = incrementalFold(
@@ -44,7 +44,7 @@ test('versions of a list have the elements, common prefixes and folds of plain c
         (text, { id }: List[number]) => `${text} ${id}`,
       );
       const lists = [newItems(minTrackedLength + 1)];
-      for (const { versionsBack, fromEnd, deleted, inserted, isFrozen } of given) {
+      for (const { versionsBack, fromEnd, deleted, inserted, isFrozen } of editList) {
         const list = lists[Math.max(0, lists.length - 1 - versionsBack)] as List;
         const start = Math.max(0, list.length - fromEnd);
         const items = newItems(inserted);
@@ -85,12 +85,12 @@ test('the cached views of a long log have the records that are read from the dis
   };
   const names = fc.constantFrom(...Object.keys(changes), 'write', 'write', 'force', 'force');
   fc.assert(
-    fc.property(fc.array(names, { minLength: 10, maxLength: 30 }), (given) => {
+    fc.property(fc.array(names, { minLength: 10, maxLength: 30 }), (editList) => {
       let disk = emptyDisk;
       for (let count = 0; count < minTrackedLength; count++) disk = write(disk, 'a');
       const views = new LatestViews();
       let before: readonly unknown[] = [];
-      for (const name of ['force', ...given]) {
+      for (const name of ['force', ...editList]) {
         disk = changes[name]?.(disk) as Disk;
         const { durable, tail } = views.records(disk, 'a');
         const expected = recordsOf(disk, 'a', disk.durable);

@@ -44,18 +44,18 @@ test('a long link holds the same messages as a list that is copied', () => {
           continue;
         }
         const one = list[which % list.length] as RoutedEnvelope;
-        const taken = findDeliverable(flight[0]?.[0] ?? [], network, one) as RoutedEnvelope;
-        expect(taken).toBe(
+        const deliverable = findDeliverable(flight[0]?.[0] ?? [], network, one) as RoutedEnvelope;
+        expect(deliverable).toBe(
           list.find(({ message, to }) => message === one.message && to === one.to),
         );
-        const rest = list.filter((other) => other !== taken);
-        states.push({ flight: removeFromFlight(flight, network, taken), list: rest });
+        const rest = list.filter((other) => other !== deliverable);
+        states.push({ flight: removeFromFlight(flight, network, deliverable), list: rest });
       }
       for (const { flight, list } of states) {
         const link = flight[0]?.[0] ?? [];
         expect(link.length).toBe(list.length);
         expect(flight.flat(2)).toEqual(list);
-        expect(link.every((envelope, place) => envelope === list[place])).toBe(true);
+        expect(link.every((envelope, index) => envelope === list[index])).toBe(true);
       }
     }),
     { seed: 1, numRuns: 60 },
@@ -64,9 +64,9 @@ test('a long link holds the same messages as a list that is copied', () => {
 
 test('an equal message is found, too, as in a run that is replayed', () => {
   const link = Array.from({ length: 300 }, (_, number) => sent(3 * number));
-  const flight = addToFlight([[link]], network, sent(1), Number.POSITIVE_INFINITY);
+  const inFlight = addToFlight([[link]], network, sent(1), Number.POSITIVE_INFINITY);
   const named = { from: 'a', to: 'b/1', message: { type: 'M', number: 3 } };
-  expect(findDeliverable(flight[0]?.[0] ?? [], network, named)).toBe(link[1]);
+  expect(findDeliverable(inFlight[0]?.[0] ?? [], network, named)).toBe(link[1]);
 });
 
 test('a state with a long link is plain data: it can be cloned and written as JSON', () => {

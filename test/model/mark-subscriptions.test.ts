@@ -14,7 +14,7 @@ import {
 } from '../../src/model/index.ts';
 import { type Actions, choices, go, machineWithActions, runOf } from './one-step.ts';
 
-const heard = (name: string) =>
+const subscriber = (name: string) =>
   machineWithActions(name, {
     MARKED: [emit(({ event }: { readonly event: object }) => mark(`${name} heard`, event))],
   });
@@ -27,11 +27,11 @@ const system = (actions: Actions, hears: 'all' | readonly string[]): AnySystem =
       n: defineNode({
         processes: {
           a: defineProcess({ machine: machineWithActions('a', { GO: actions }), choices }),
-          ears: defineProcess({ machine: heard('ears'), hears }),
-          deaf: defineProcess({ machine: heard('deaf') }),
+          ears: defineProcess({ machine: subscriber('ears'), hears }),
+          deaf: defineProcess({ machine: subscriber('deaf') }),
         },
       }),
-      far: defineProcess({ machine: heard('far'), hears: 'all' }),
+      far: defineProcess({ machine: subscriber('far'), hears: 'all' }),
     }),
   });
 const lines = (actions: Actions, hears: 'all' | readonly string[]) =>
@@ -57,7 +57,7 @@ describe('a mark', () => {
 });
 
 describe('an invalid subscription is rejected', () => {
-  const machine = heard('ears');
+  const machine = subscriber('ears');
   test.each([
     [() => defineProcess({ machine, hears: 'x' as never }), /hears is "x"; it must be 'all'/],
     [

@@ -50,38 +50,38 @@ function compare(
   /** Selects the deliverable messages among those to one target, given in order of sending. */
   expected: (waiting: readonly RoutedEnvelope[]) => readonly RoutedEnvelope[],
   /** The maximum number of copies of a message. */
-  atMost = copies,
+  maxCopies = copies,
 ): void {
   const network = semantics(options);
   const text = ({ from, to, message }: RoutedEnvelope): string => `${from}${to}${message.type}`;
   fc.assert(
     fc.property(commands, (list) => {
-      let flight: InFlightMessages = emptyFlight(3);
+      let inFlight: InFlightMessages = emptyFlight(3);
       let sent: RoutedEnvelope[] = [];
       for (const { source, target, type, take } of list) {
         const envelope = envelopeOf(source, target, type);
-        const lane = () => flight[laneOf(network, envelope)]?.[target] ?? [];
+        const lane = () => inFlight[laneOf(network, envelope)]?.[target] ?? [];
         if (take) {
           const found = findDeliverable(lane(), network, { ...envelope });
-          const may = expected(sent.filter((item) => item.target === target)).map(text);
-          expect(found !== undefined).toBe(may.includes(text(envelope)));
+          const deliverable = expected(sent.filter((item) => item.target === target)).map(text);
+          expect(found !== undefined).toBe(deliverable.includes(text(envelope)));
           if (found === undefined) continue;
-          flight = removeFromFlight(flight, network, found);
+          inFlight = removeFromFlight(inFlight, network, found);
           const index = sent.findIndex((candidate) => text(candidate) === text(envelope));
           sent = sent.toSpliced(index, 1);
         } else {
-          flight = addToFlight(flight, network, envelope, copies);
-          if (sent.filter((item) => text(item) === text(envelope)).length < atMost)
+          inFlight = addToFlight(inFlight, network, envelope, copies);
+          if (sent.filter((item) => text(item) === text(envelope)).length < maxCopies)
             sent = [...sent, envelope];
         }
         for (let to = 0; to < 3; to++) {
-          const now = flight
+          const now = inFlight
             .flatMap((row) => deliverableEnvelopes(row[to] ?? [], network))
             .map(text);
           const waiting = sent.filter((item) => item.target === to);
           expect(now.sort()).toEqual([...new Set(expected(waiting).map(text))].sort());
         }
-        expect(flight.flat(2).map(text).sort()).toEqual(sent.map(text).sort());
+        expect(inFlight.flat(2).map(text).sort()).toEqual(sent.map(text).sort());
       }
     }),
     { seed: 71, numRuns: 200 },
@@ -106,19 +106,19 @@ describe('what may be delivered next', () => {
 
 test('a queue can lose a message at any position, or only its head, as configured', () => {
   const queue = ['X', 'Y', 'X'].map((type) => envelopeOf(0, 1, type));
-  const places = (options: NetworkOptions) =>
+  const droppablePositions = (options: NetworkOptions) =>
     droppableEnvelopes(queue, semantics({ order: 'fifo', loss: true, ...options })).map(
       ({ envelope, position }) => [envelope.message.type, position],
     );
-  expect(places({ loses: 'any' })).toEqual([
+  expect(droppablePositions({ loses: 'any' })).toEqual([
     ['X', 0],
     ['Y', 1],
     ['X', 2],
   ]);
-  expect(places({})).toEqual([['X', undefined]]);
+  expect(droppablePositions({})).toEqual([['X', undefined]]);
 });
 
-const wrong: readonly (readonly [object, RegExp])[] = [
+const invalidOptions: readonly (readonly [object, RegExp])[] = [
   [{ order: 'ordered' }, /order is "ordered"; it must be set, duplicating, unordered, fifo or/],
   [{ order: 'set', loss: true }, /a set network declares loss, which a set implies/],
   [{ order: 'duplicating', duplication: true }, /declares duplication, which it implies/],
@@ -129,7 +129,7 @@ const wrong: readonly (readonly [object, RegExp])[] = [
 ];
 
 test('an invalid network gives a one-line error that names the system', () => {
-  for (const [options, sentence] of wrong) {
+  for (const [options, sentence] of invalidOptions) {
     expect(() => semantics(options as NetworkOptions)).toThrow(sentence);
     expect(() => semantics(options as NetworkOptions)).toThrow(/^system "test": /);
   }

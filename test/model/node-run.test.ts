@@ -72,37 +72,40 @@ describe('a forced write', () => {
   ];
 
   test('blocks the later effects until it is durable', () => {
-    const defined = system(actions);
-    expect(inFlight(runOf(defined, choose).state)).toEqual([]);
-    expect(inFlight(runOf(defined, choose, durable).state)).toEqual(['X']);
-    expect(inFlight(runOf(defined, choose, durable, durable).state)).toEqual(['X', 'Y']);
+    const testSystem = system(actions);
+    expect(inFlight(runOf(testSystem, choose).state)).toEqual([]);
+    expect(inFlight(runOf(testSystem, choose, durable).state)).toEqual(['X']);
+    expect(inFlight(runOf(testSystem, choose, durable, durable).state)).toEqual(['X', 'Y']);
   });
 
   test('also blocks the events of its node', () => {
-    const defined = system(actions);
-    expect(() => runOf(defined, choose, choose)).toThrow('a waits for a forced write');
-    expect(() => runOf(defined, choose, durable, durable, choose)).not.toThrow();
+    const testSystem = system(actions);
+    expect(() => runOf(testSystem, choose, choose)).toThrow('a waits for a forced write');
+    expect(() => runOf(testSystem, choose, durable, durable, choose)).not.toThrow();
   });
 
   test('with a completion event does not block, and the event arrives when it is durable', () => {
-    const defined = system([emit(write('f', 'forced', 'SAVED')), emit(send('b', { type: 'X' }))]);
-    const { state, view } = runOf(defined, choose);
+    const testSystem = system([
+      emit(write('f', 'forced', 'SAVED')),
+      emit(send('b', { type: 'X' })),
+    ]);
+    const { state, view } = runOf(testSystem, choose);
     expect(inFlight(state)).toEqual(['X']);
     expect(view.records('a')).toEqual({ durable: [], tail: ['f'] });
-    expect(() => runOf(defined, choose, choose)).not.toThrow();
-    const after = runOf(defined, choose, durable);
+    expect(() => runOf(testSystem, choose, choose)).not.toThrow();
+    const after = runOf(testSystem, choose, durable);
     expect(after.lines).toEqual(['durable', 'a gets SAVED', 'mark saved']);
     expect(after.view.records('a')).toEqual({ durable: ['f'], tail: [] });
   });
 
   test('after one with a completion event delays that completion', () => {
-    const defined = system([
+    const testSystem = system([
       emit(write('f', 'forced', 'SAVED')),
       emit(write('g', 'forced')),
       emit(send('b', { type: 'X' })),
     ]);
-    expect(runOf(defined, choose, durable).lines).toEqual(['durable']);
-    expect(runOf(defined, choose, durable, durable).lines).toEqual([
+    expect(runOf(testSystem, choose, durable).lines).toEqual(['durable']);
+    expect(runOf(testSystem, choose, durable, durable).lines).toEqual([
       'durable',
       'send b X',
       'a gets SAVED',
@@ -128,14 +131,14 @@ describe('a forced write', () => {
   });
 
   test('a compaction replaces the records of its process alone', () => {
-    const defined = system([
+    const testSystem = system([
       emit(write('f', 'unforced')),
       emit(replaceRecords(['c'], 'SAVED')),
       emit(write('later', 'unforced')),
     ]);
-    const before = runOf(defined, choose).view.records('a');
+    const before = runOf(testSystem, choose).view.records('a');
     expect(before).toEqual({ durable: [], tail: ['c', 'later'] });
-    expect(runOf(defined, choose, durable).view.records('a')).toEqual({
+    expect(runOf(testSystem, choose, durable).view.records('a')).toEqual({
       durable: ['c'],
       tail: ['later'],
     });

@@ -30,33 +30,33 @@ test('lists that extend each other, diverge, or restart', () => {
 });
 
 test('a cached rule holds exactly when no position violates it, whatever was evaluated before', () => {
-  const rule = incrementalInvariant(maxLength, firstChangedIndex, (lists, place) => {
-    const existing = Object.values(lists).flatMap((list) => list[place] ?? []);
+  const rule = incrementalInvariant(maxLength, firstChangedIndex, (lists, index) => {
+    const existing = Object.values(lists).flatMap((list) => list[index] ?? []);
     return existing.every((item) => item === existing[0]);
   });
   const list = fc.array(fc.constantFrom('x', 'x', 'x', 'x', 'y'), { maxLength: 5 });
   const lists = fc.record({ a: list, b: list, c: list }, { requiredKeys: ['a'] });
-  let broken = 0;
+  let violations = 0;
   fc.assert(
     fc.property(fc.array(lists, { minLength: 2 }), (all) => {
       for (const one of all) {
         const logs = Object.values(one) as string[][];
         const holds = logs.every((log) =>
-          logs.every((other) => log.every((text, place) => (other[place] ?? text) === text)),
+          logs.every((other) => log.every((text, index) => (other[index] ?? text) === text)),
         );
-        if (!holds) broken++;
+        if (!holds) violations++;
         expect(rule(one as Readonly<Record<string, string[]>>)).toBe(holds);
       }
     }),
     { seed: 1 },
   );
-  expect(broken).toBeGreaterThan(50);
+  expect(violations).toBeGreaterThan(50);
 });
 
 test('each pair is evaluated once, in order', () => {
   const requested: string[] = [];
   const [a, b] = [{ name: 'a' }, { name: 'b' }];
-  const of = memoizePair((one: typeof a, other: typeof a) => {
+  const memoized = memoizePair((one: typeof a, other: typeof a) => {
     requested.push(`${one.name}${other.name}`);
     return undefined;
   });
@@ -65,7 +65,7 @@ test('each pair is evaluated once, in order', () => {
     [b, a],
     [a, b],
   ] as const)
-    of(one, other);
+    memoized(one, other);
   expect(requested).toEqual(['ab', 'ba']);
 });
 
@@ -80,8 +80,8 @@ test('a write is lost exactly when too few logs have it, however logs and respon
     after: {},
     answer: { result: null },
   }));
-  const some = fc.subarray([0, 1, 2, 3, 4]);
-  const states = fc.record({ answered: some, logs: fc.tuple(some, some, some) });
+  const subset = fc.subarray([0, 1, 2, 3, 4]);
+  const states = fc.record({ answered: subset, logs: fc.tuple(subset, subset, subset) });
   type Seen = {
     readonly history: never;
     readonly logs: readonly (readonly { readonly command: (typeof commands)[number] }[])[];
@@ -92,13 +92,13 @@ test('a write is lost exactly when too few logs have it, however logs and respon
       for (const { answered, logs } of all) {
         const returned = answered.map((number) => calls[number]);
         const history = { c1: { returned, open: null, abandoned: [] } } as never;
-        const held = logs.map((log) =>
+        const entries = logs.map((log) =>
           log.map((number) => ({ command: commands[number] }) as never),
         );
         const isKept = answered.every(
           (number) => logs.filter((log) => log.includes(number)).length >= 2,
         );
-        expect(property.holds({ history, logs: held })).toBe(isKept);
+        expect(property.holds({ history, logs: entries })).toBe(isKept);
       }
     }),
     { seed: 1, numRuns: 300 },

@@ -40,7 +40,7 @@ export const choices = [{ event: go }];
 /** A process `a` that runs the actions on GO, and a peer `b` that receives its messages. */
 export function system(
   actions: Actions,
-  more: Readonly<Record<string, Process | Node>> = {},
+  extraNodes: Readonly<Record<string, Process | Node>> = {},
 ): AnySystem {
   return defineSystem({
     name: 'one-step',
@@ -50,7 +50,7 @@ export function system(
         choices,
       }),
       b: defineProcess({ machine: machineWithActions('b', {}) }),
-      ...more,
+      ...extraNodes,
     }),
   });
 }
@@ -90,8 +90,8 @@ export function lines(effects: readonly Executed[]): string[] {
   });
 }
 
-export function runOf(defined: AnySystem, ...decisions: readonly Decision[]) {
-  const instance = instantiate(defined);
+export function runOf(definition: AnySystem, ...decisions: readonly Decision[]) {
+  const instance = instantiate(definition);
   let { state } = initialState(instance);
   let effects: readonly Executed[] = [];
   for (const decision of decisions) {

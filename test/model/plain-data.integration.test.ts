@@ -20,16 +20,16 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
 }));
 
 test('two values have the same canonical text exactly when they are deeply equal', () => {
-  let equal = 0;
+  let equalPairs = 0;
   fc.assert(
     fc.property(value, value, (a, b) => {
-      const same = isDeepStrictEqual(a, b);
-      if (same) equal++;
-      expect(canonical(a) === canonical(b)).toBe(same);
+      const isEqual = isDeepStrictEqual(a, b);
+      if (isEqual) equalPairs++;
+      expect(canonical(a) === canonical(b)).toBe(isEqual);
     }),
     { seed: 21, numRuns: 6000 },
   );
-  expect(equal).toBeGreaterThan(100);
+  expect(equalPairs).toBeGreaterThan(100);
 });
 
 test('the order of keys does not count', () => {
@@ -51,7 +51,7 @@ class Point {
   readonly x = 1;
 }
 
-const refused: readonly (readonly [unknown, RegExp])[] = [
+const invalidValues: readonly (readonly [unknown, RegExp])[] = [
   [new Map(), /^context is a Map, which is not plain data; use an array or a plain object/],
   [new Set([1]), /is a Set/],
   [new Point(), /is a Point/],
@@ -64,13 +64,16 @@ const refused: readonly (readonly [unknown, RegExp])[] = [
 ];
 
 test('what is not plain data is rejected, with the path to it', () => {
-  for (const [bad, sentence] of refused) expect(() => canonical(bad, 'context')).toThrow(sentence);
+  for (const [bad, sentence] of invalidValues)
+    expect(() => canonical(bad, 'context')).toThrow(sentence);
 });
 
 test('a context that contains itself is rejected', () => {
-  const circle: { inner?: unknown } = {};
-  circle.inner = circle;
-  expect(() => canonical(circle, 'context')).toThrow(/^context\.inner\.inner.*is probably cyclic/);
+  const circular: { inner?: unknown } = {};
+  circular.inner = circular;
+  expect(() => canonical(circular, 'context')).toThrow(
+    /^context\.inner\.inner.*is probably cyclic/,
+  );
 });
 
 test('digests differ exactly when the values differ', () => {

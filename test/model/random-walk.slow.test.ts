@@ -26,9 +26,11 @@ function typesWalked(name: string, bounds: object, walks: number): readonly stri
     const walk = new RandomWalk(instance, state, config, random);
     for (let steps = 0; steps < 30; steps++)
       for (const decision of walk.step()?.decisions ?? []) {
-        const { crashAfter, ...whole } = decision as Decision & { readonly crashAfter?: number };
+        const { crashAfter, ...baseDecision } = decision as Decision & {
+          readonly crashAfter?: number;
+        };
         const enabled = enabledDecisions(instance, state, config).map((item) => canonical(item));
-        expect(enabled).toContain(canonical(whole));
+        expect(enabled).toContain(canonical(baseDecision));
         ({ state } = apply(instance, state, decision));
         expect(state.faults.crashes).toBeLessThanOrEqual(config.scope.crashes);
         types.add(crashAfter === undefined ? decision.type : 'crashAfter');

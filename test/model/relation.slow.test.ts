@@ -24,7 +24,7 @@ import { faultNames } from '../../src/model/system/state.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { workshop } from './workshop.ts';
 
-const wide = { ...Object.fromEntries(faultNames.map((name) => [name, 999])), copies: 3 };
+const wideScope = { ...Object.fromEntries(faultNames.map((name) => [name, 999])), copies: 3 };
 const keyOf = (decision: Decision): string => {
   const { cause: _, ...rest } = decision as Decision & { readonly cause?: unknown };
   return JSON.stringify(rest, (_, value: unknown) =>
@@ -36,7 +36,7 @@ const keyOf = (decision: Decision): string => {
 
 /** The states of a random walk, with the decisions that were possible in each. */
 function walk(instance: Instance, choices: readonly number[], loss: boolean): State[] {
-  const scope = fullScope({ ...wide, loss, duplication: loss }, {}, instance.network);
+  const scope = fullScope({ ...wideScope, loss, duplication: loss }, {}, instance.network);
   const states = [initialState(instance).state];
   for (const choice of choices) {
     const state = states.at(-1) as State;
@@ -66,8 +66,8 @@ describe('the relation and the list of enabled decisions', () => {
     test(`agree in ${system.name}`, () => {
       const instance = instantiate(system);
       const loss = instance.network.order !== 'set';
-      const scope = fullScope({ ...wide, loss, duplication: loss }, {}, instance.network);
-      let refusals = 0;
+      const scope = fullScope({ ...wideScope, loss, duplication: loss }, {}, instance.network);
+      let rejections = 0;
       let applied = 0;
       fc.assert(
         fc.property(fc.array(fc.nat(1000), { minLength: 30, maxLength: 60 }), (choices) => {
@@ -95,14 +95,14 @@ describe('the relation and the list of enabled decisions', () => {
               expect(() => apply(instance, state, decision), describeDecision(decision)).toThrow(
                 `"${describeDecision(decision)}" is not possible here: `,
               );
-              refusals++;
+              rejections++;
             }
           }
         }),
         { seed: 31, numRuns: 15 },
       );
       expect(applied).toBeGreaterThan(500);
-      expect(refusals).toBeGreaterThan(500);
+      expect(rejections).toBeGreaterThan(500);
     });
 });
 
@@ -111,14 +111,14 @@ test('applying a decision does not mutate the previous state', () => {
     const instance = instantiate(system);
     const states = walk(instance, [3, 1, 4, 1, 5, 9, 2, 6, 5, 3, 5, 8, 9, 7, 9, 3, 2, 3], true);
     const keys = states.map((state) => stateKey(instance, state));
-    const again = walk(instance, [3, 1, 4, 1, 5, 9, 2, 6, 5, 3, 5, 8, 9, 7, 9, 3, 2, 3], true);
-    expect(again.map((state) => stateKey(instance, state))).toEqual(keys);
-    expect(states.map((state) => stateKey(instance, structuredCloneless(state)))).toEqual(keys);
+    const secondWalk = walk(instance, [3, 1, 4, 1, 5, 9, 2, 6, 5, 3, 5, 8, 9, 7, 9, 3, 2, 3], true);
+    expect(secondWalk.map((state) => stateKey(instance, state))).toEqual(keys);
+    expect(states.map((state) => stateKey(instance, copyState(state)))).toEqual(keys);
   }
 });
 
 /** A copy with new objects, so that no cached key applies to it. */
-function structuredCloneless(state: State): State {
+function copyState(state: State): State {
   return {
     ...state,
     nodes: state.nodes.map((node) => ({

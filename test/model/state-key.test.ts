@@ -40,7 +40,7 @@ function stateAfter(
   return { key: stateKey(instance, state), digest: stateDigest(instance, state) };
 }
 
-const remembering = createMachine({
+const historyMachine = createMachine({
   id: 'remembering',
   initial: 'in',
   states: {
@@ -59,14 +59,17 @@ const remembering = createMachine({
 
 describe('two states', () => {
   test('that differ only in what a history state remembers have different keys', () => {
-    const [left, right] = [stateAfter(remembering, 'OUT'), stateAfter(remembering, 'RIGHT', 'OUT')];
+    const [left, right] = [
+      stateAfter(historyMachine, 'OUT'),
+      stateAfter(historyMachine, 'RIGHT', 'OUT'),
+    ];
     expect(left.key).not.toBe(right.key);
     expect(left.digest).not.toBe(right.digest);
   });
 
   test('whose history states are equal have the same key, whatever the path', () => {
-    expect(stateAfter(remembering, 'RIGHT', 'LEFT', 'OUT').key).toBe(
-      stateAfter(remembering, 'OUT').key,
+    expect(stateAfter(historyMachine, 'RIGHT', 'LEFT', 'OUT').key).toBe(
+      stateAfter(historyMachine, 'OUT').key,
     );
   });
 
@@ -90,8 +93,8 @@ describe('two states', () => {
     const stepper = createStepper(defineProcess({ machine: both }), 'p');
     const { state } = stepper.step(stepper.start(undefined).state, { type: 'OUT' });
     const [[id, remembered] = ['', []]] = Object.entries(state.snapshot.historyValue);
-    const backwards = { [id]: [...(remembered as readonly unknown[])].reverse() };
-    const snapshot = { ...state.snapshot, historyValue: backwards } as typeof state.snapshot;
+    const reversed = { [id]: [...(remembered as readonly unknown[])].reverse() };
+    const snapshot = { ...state.snapshot, historyValue: reversed } as typeof state.snapshot;
     const keyWith = (one: typeof state): string =>
       nodeKey({
         up: true,
@@ -161,7 +164,8 @@ test('keys of random machines are equal exactly when all relevant parts are', ()
 });
 
 describe('messages in flight', () => {
-  const sending = (type: string) => ({ type: 'choose', process: 'a', event: { type } }) as Decision;
+  const sendDecision = (type: string) =>
+    ({ type: 'choose', process: 'a', event: { type } }) as Decision;
   const system = (network: NetworkOptions) =>
     defineSystem({
       name: 'flight',
@@ -180,7 +184,7 @@ describe('messages in flight', () => {
   const keyAfter = (network: NetworkOptions, ...types: readonly string[]): string => {
     const instance: Instance = instantiate(system(network));
     let state: State = initialState(instance).state;
-    for (const type of types) ({ state } = apply(instance, state, sending(type)));
+    for (const type of types) ({ state } = apply(instance, state, sendDecision(type)));
     return stateKey(instance, state);
   };
 

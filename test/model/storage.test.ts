@@ -50,7 +50,7 @@ function read(writes: Reference['writes'], process: string): number[] {
 }
 
 /** Applies one command to the disk and to the reference. The command's number is the record. */
-function carryOut(disk: Disk, reference: Reference, command: Command, number: number): Disk {
+function applyCommand(disk: Disk, reference: Reference, command: Command, number: number): Disk {
   switch (command.do) {
     case 'write': {
       const { process } = command;
@@ -105,7 +105,7 @@ test('a disk holds the same records as the list of everything that was ever writ
       let disk = emptyDisk;
       const reference: Reference = { writes: [], durable: 0, forces: [] };
       for (const [number, command] of list.entries()) {
-        disk = carryOut(disk, reference, command, number);
+        disk = applyCommand(disk, reference, command, number);
         if (disk.log.length < reference.writes.length) compactions++;
         for (const name of ['a', 'b']) {
           expect(recordsOf(disk, name)).toEqual(read(reference.writes, name));
@@ -127,13 +127,14 @@ test('a crash keeps every durable record and a prefix of the tail after it', () 
       let disk = emptyDisk;
       const reference: Reference = { writes: [], durable: 0, forces: [] };
       for (const [number, command] of list.entries())
-        disk = carryOut(disk, reference, command, number);
+        disk = applyCommand(disk, reference, command, number);
       for (let tail = 0; tail <= tailLength(disk); tail++) {
         const after = diskAfterRestart(disk, tail);
         expect(after.writes).toEqual([]);
         expect(tailLength(after)).toBe(0);
-        const kept = reference.writes.slice(0, reference.durable + tail);
-        for (const name of ['a', 'b']) expect(recordsOf(after, name)).toEqual(read(kept, name));
+        const surviving = reference.writes.slice(0, reference.durable + tail);
+        for (const name of ['a', 'b'])
+          expect(recordsOf(after, name)).toEqual(read(surviving, name));
       }
     }),
     { seed: 12, numRuns: 300 },

@@ -138,7 +138,7 @@ describe('a variant', () => {
     expect(stateAfter(system as never, choose).marks).toEqual(['on']);
   });
 
-  const wrong: readonly (readonly [Variation, RegExp])[] = [
+  const invalidVariations: readonly (readonly [Variation, RegExp])[] = [
     [
       { provide: { lihgt: {} } },
       /"lamp\/changed" changes the rules of machine "lihgt", which no process has; did you mean "light"\?/,
@@ -151,7 +151,7 @@ describe('a variant', () => {
     ],
   ];
   test('that names an unknown machine or rule is rejected', () => {
-    for (const [variation, sentence] of wrong)
+    for (const [variation, sentence] of invalidVariations)
       expect(() => instantiate(vary(variation))).toThrow(sentence);
   });
 });
@@ -202,11 +202,11 @@ describe('a view', () => {
         link: { initial: 'up', states: { up: {}, down: {} } },
       },
     });
-    const defined = defineSystem({
+    const definition = defineSystem({
       name: 'nested',
       nodes: () => ({ n: defineProcess({ machine: nested }) }),
     });
-    const [process] = stateAfter(defined).view.all;
+    const [process] = stateAfter(definition).view.all;
     for (const path of ['role', 'role.leader', 'role.leader.new', 'link.up'])
       expect(process?.in(path), path).toBe(true);
     expect(process?.in('link.down')).toBe(false);
@@ -218,9 +218,9 @@ describe('a view', () => {
 
 describe('a definition', () => {
   const node = defineProcess({ machine: machineWithActions('a', {}) });
-  const define = (nodes: object, more: object = {}): unknown =>
+  const define = (nodes: object, overrides: object = {}): unknown =>
     instantiate(
-      defineSystem({ name: 'wrong', nodes: () => nodes as Record<string, Process>, ...more }),
+      defineSystem({ name: 'wrong', nodes: () => nodes as Record<string, Process>, ...overrides }),
     );
   const text: readonly (readonly [() => unknown, RegExp])[] = [
     [() => define({}), /"wrong" has no nodes with the parameters \{\}; it needs at least one/],
@@ -249,32 +249,40 @@ describe('a definition', () => {
   });
 
   test('may send to a process of the same node by its short name, which wins over a node’s', () => {
-    const acting = machineWithActions('a', { PUSH: [emit(send('b', { type: 'X' }))] });
-    const hearing = machineWithActions('b', {
+    const sender = machineWithActions('a', { PUSH: [emit(send('b', { type: 'X' }))] });
+    const receiver = machineWithActions('b', {
       X: [emit(mark('heard')), emit(write('x', 'unforced'))],
     });
-    const defined = defineSystem({
+    const definition = defineSystem({
       name: 'names',
       nodes: () => ({
         l1: defineNode({
           processes: {
-            a: defineProcess({ machine: acting, choices: [{ event: push }] as never }),
-            b: defineProcess({ machine: hearing }),
+            a: defineProcess({ machine: sender, choices: [{ event: push }] as never }),
+            b: defineProcess({ machine: receiver }),
           },
         }),
-        b: defineProcess({ machine: hearing }),
+        b: defineProcess({ machine: receiver }),
       }),
     });
-    const { view, marks } = stateAfter(defined, { type: 'choose', process: 'l1/a', event: push });
+    const { view, marks } = stateAfter(definition, {
+      type: 'choose',
+      process: 'l1/a',
+      event: push,
+    });
     expect(marks).toEqual(['heard']);
     expect([view.records('l1/b').tail, view.records('b').tail]).toEqual([['x'], []]);
   });
 
   test('gives its machines inputs, and the state of one process is not that of another', () => {
     const counter = machineWithActions('a', { PUSH: [assign({ n: 1 })] }, { n: 0 });
-    const of = () => defineProcess({ machine: counter, choices: [{ event: push }] as never });
-    const defined = defineSystem({ name: 'two', nodes: () => ({ l1: of(), l2: of() }) });
-    const { view } = stateAfter(defined, choose);
+    const counterProcess = () =>
+      defineProcess({ machine: counter, choices: [{ event: push }] as never });
+    const definition = defineSystem({
+      name: 'two',
+      nodes: () => ({ l1: counterProcess(), l2: counterProcess() }),
+    });
+    const { view } = stateAfter(definition, choose);
     const contexts = view.all.map((process) => (process.up ? process.context : undefined));
     expect(contexts).toEqual([{ n: 1 }, { n: 0 }]);
   });

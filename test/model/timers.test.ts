@@ -44,7 +44,7 @@ test('four deadlines that begin and end in any order have three states each', ()
     readonly context: { readonly jobs: Jobs };
     readonly event: { readonly job: number };
   };
-  const become = (state: string) =>
+  const setJobState = (state: string) =>
     assign({ jobs: ({ context, event }: Job) => context.jobs.with(event.job, state) } as never);
   const machine = createMachine({
     context: { jobs: jobs.map(() => 'new') },
@@ -52,13 +52,13 @@ test('four deadlines that begin and end in any order have three states each', ()
       JOB: {
         guard: ({ context, event }: Job) => context.jobs[event.job] === 'new',
         actions: [
-          become('begun'),
+          setJobState('begun'),
           raise((({ event }: Job) => ({ type: 'EXPIRED', job: event.job })) as never, {
             delay: 100,
           }),
         ],
       },
-      EXPIRED: { actions: become('expired') },
+      EXPIRED: { actions: setJobState('expired') },
     },
   } as never);
   const choices = jobs.map((job) => ({ event: { type: 'JOB', job } }));

@@ -33,4 +33,4 @@ export const systems = ofSystems satisfies {
 export const generators = ofGenerators satisfies FieldsOf<FuzzOptions>;
 
 export const rules = ruleOptions satisfies FieldsOf<RuleOptions>;
-export const watching = watchOptions satisfies FieldsOf<WatchOptions>;
+export const watchFields = watchOptions satisfies FieldsOf<WatchOptions>;

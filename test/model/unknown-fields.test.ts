@@ -18,11 +18,13 @@ const machine = createMachine({ id: 'bank', initial: 'open', states: { open: {} 
 const process = defineProcess({ machine });
 
 /** Any object, as JavaScript passes it. */
-const as = (input: unknown): never => input as never;
-const system = (more: object) =>
-  defineSystem(as({ name: 'payment', nodes: () => ({ bank: process }), ...more }));
-const abstract = (more: object) =>
-  defineTransitionSystem(as({ name: 'counter', initial: () => [0], next: () => [], ...more }));
+const asUntyped = (input: unknown): never => input as never;
+const system = (overrides: object) =>
+  defineSystem(asUntyped({ name: 'payment', nodes: () => ({ bank: process }), ...overrides }));
+const abstract = (overrides: object) =>
+  defineTransitionSystem(
+    asUntyped({ name: 'counter', initial: () => [0], next: () => [], ...overrides }),
+  );
 const property = (input: unknown) => system({ properties: [input] });
 
 const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegExp]>> = {
@@ -77,9 +79,9 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
     /nodes returns nothing.*\(\) => \(\{ \.\.\. \}\)/,
   ],
   'no nodes': [() => system({ nodes: undefined }), /nodes is undefined; it must be a function/],
-  'no definition': [() => defineSystem(as(undefined)), /defineSystem was given undefined/],
+  'no definition': [() => defineSystem(asUntyped(undefined)), /defineSystem was given undefined/],
   'an option of a property': [
-    () => property(invariant('small', () => true, as({ premis: () => true }))),
+    () => property(invariant('small', () => true, asUntyped({ premis: () => true }))),
     /property "small" .* has no field "premis"; did you mean "premise"\?/,
   ],
   'a predicate that returns nothing': [
@@ -87,7 +89,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
       property(
         invariant(
           'small',
-          as(({ observed }: { observed: number }) => {
+          asUntyped(({ observed }: { observed: number }) => {
             observed < 1;
           }),
         ),
@@ -99,7 +101,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
       property(
         invariant(
           'small',
-          as(async () => true),
+          asUntyped(async () => true),
         ),
       ),
     /property "small" .*the predicate is async/,
@@ -110,7 +112,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
     /properties is .*it must be a list/,
   ],
   'a field of a variant': [
-    () => variant(system({}), 'lossy', as({ netwrok: { loss: true } })),
+    () => variant(system({}), 'lossy', asUntyped({ netwrok: { loss: true } })),
     /variant "payment\/lossy" has no field "netwrok"; did you mean "network"\?/,
   ],
   'a field of an abstract system': [
@@ -118,44 +120,47 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
     /system "counter" has no field "boundry"; did you mean "boundary"\?/,
   ],
   'a field of a process': [
-    () => defineProcess(as({ machine, recovr: () => 0 })),
+    () => defineProcess(asUntyped({ machine, recovr: () => 0 })),
     /machine "bank" has no field "recovr"; did you mean "recover"\?/,
   ],
-  'the machine itself': [() => defineProcess(as(machine)), /write defineProcess\(\{ machine \}\)/],
+  'the machine itself': [
+    () => defineProcess(asUntyped(machine)),
+    /write defineProcess\(\{ machine \}\)/,
+  ],
   'a config in place of a machine': [
-    () => defineProcess(as({ machine: { id: 'bank' } })),
+    () => defineProcess(asUntyped({ machine: { id: 'bank' } })),
     /the machine is \{"id":"bank"\}; it must be made by createMachine/,
   ],
   'a delay that is a number': [
-    () => defineProcess(as({ machine, delays: { timeout: 100 } })),
+    () => defineProcess(asUntyped({ machine, delays: { timeout: 100 } })),
     /the delay "timeout" is 100; write constant\(100\)/,
   ],
   'a delay that is a text': [
-    () => defineProcess(as({ machine, delays: { timeout: '100' } })),
+    () => defineProcess(asUntyped({ machine, delays: { timeout: '100' } })),
     /the delay "timeout" is not a distribution; write constant\(ms\)/,
   ],
   'a field of a choice': [
-    () => defineProcess(as({ machine, choices: [{ event: { type: 'GO' }, wieght: 1 }] })),
+    () => defineProcess(asUntyped({ machine, choices: [{ event: { type: 'GO' }, wieght: 1 }] })),
     /a choice .* has no field "wieght"; did you mean "weight"\?/,
   ],
   'an operation that is a text': [
-    () => defineProcess(as({ machine, operations: ['GO'] })),
+    () => defineProcess(asUntyped({ machine, operations: ['GO'] })),
     /an operation is "GO"; it must be an event, an object with a type/,
   ],
   'a recovery that returns nothing': [
-    () => defineProcess(as({ machine, recover: () => {} })),
+    () => defineProcess(asUntyped({ machine, recover: () => {} })),
     /recover returns nothing/,
   ],
   'a field of a family': [
-    () => defineFamily(as({ machine, delay: { patience: constant(1) } })),
+    () => defineFamily(asUntyped({ machine, delay: { patience: constant(1) } })),
     /has no field "delay"; did you mean "delays"\?/,
   ],
   'a field of a node': [
-    () => defineNode(as({ process: { bank: process } })),
+    () => defineNode(asUntyped({ process: { bank: process } })),
     /a node has no field "process"; did you mean "processes"\?/,
   ],
   'a machine among the processes of a node': [
-    () => defineNode(as({ processes: { bank: machine } })),
+    () => defineNode(asUntyped({ processes: { bank: machine } })),
     /"bank" is not a process; create it with defineProcess/,
   ],
 };

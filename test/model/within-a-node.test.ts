@@ -25,7 +25,7 @@ import {
 } from './one-step.ts';
 
 describe('sends within a node', () => {
-  const hosted = (a: Actions, b: Actions = [], c: Actions = []): AnySystem =>
+  const colocatedSystem = (a: Actions, b: Actions = [], c: Actions = []): AnySystem =>
     defineSystem({
       name: 'hosted',
       nodes: () => ({
@@ -46,7 +46,7 @@ describe('sends within a node', () => {
 
   test('run to completion, first in first out, after the effects of the step', () => {
     const { lines } = runOf(
-      hosted(
+      colocatedSystem(
         [emit(send('b', { type: 'X' })), emit(send('c', { type: 'X' })), emit(mark('sent'))],
         [emit(send('c', { type: 'Z' })), emit(send('n/a', { type: 'BACK' }))],
         [emit(send('b', { type: 'Y' }))],
@@ -68,30 +68,36 @@ describe('sends within a node', () => {
   });
 
   test('are not messages: they are never in flight, and are not crash points', () => {
-    const defined = hosted([emit(send('b', { type: 'X' })), emit(send('far', { type: 'F' }))]);
-    const { state } = runOf(defined, choose);
+    const testSystem = colocatedSystem([
+      emit(send('b', { type: 'X' })),
+      emit(send('far', { type: 'F' })),
+    ]);
+    const { state } = runOf(testSystem, choose);
     expect(inFlight(state)).toEqual(['F']);
-    expect(() => runOf(defined, { ...choose, crashAfter: 1 } as Decision)).toThrow(
+    expect(() => runOf(testSystem, { ...choose, crashAfter: 1 } as Decision)).toThrow(
       'performs 1 sends and writes',
     );
   });
 
   test('wait when a forced write holds the node, and follow when it is durable', () => {
-    const defined = hosted([emit(send('b', { type: 'X' })), emit(write('f', 'forced'))]);
-    expect(runOf(defined, choose).lines).toEqual(['n/a gets GO', 'local n/b X', 'forced f']);
-    const after = runOf(defined, choose, { type: 'durable', node: 'n' });
+    const testSystem = colocatedSystem([
+      emit(send('b', { type: 'X' })),
+      emit(write('f', 'forced')),
+    ]);
+    expect(runOf(testSystem, choose).lines).toEqual(['n/a gets GO', 'local n/b X', 'forced f']);
+    const after = runOf(testSystem, choose, { type: 'durable', node: 'n' });
     expect(after.lines).toEqual(['durable', 'n/b gets X']);
   });
 
   test('come before a completion event that arrived while they waited', () => {
-    const defined = hosted([
+    const testSystem = colocatedSystem([
       emit(send('b', { type: 'X' })),
       emit(write('f', 'forced', 'SAVED')),
       emit(write('g', 'forced')),
     ]);
     const durable: Decision = { type: 'durable', node: 'n' };
-    expect(runOf(defined, choose, durable).lines).toEqual(['durable']);
-    expect(runOf(defined, choose, durable, durable).lines).toEqual([
+    expect(runOf(testSystem, choose, durable).lines).toEqual(['durable']);
+    expect(runOf(testSystem, choose, durable, durable).lines).toEqual([
       'durable',
       'n/b gets X',
       'n/a gets SAVED',
@@ -99,7 +105,10 @@ describe('sends within a node', () => {
   });
 
   test('that never end give a one-line error', () => {
-    const endless = hosted([emit(send('b', { type: 'X' }))], [emit(send('b', { type: 'X' }))]);
+    const endless = colocatedSystem(
+      [emit(send('b', { type: 'X' }))],
+      [emit(send('b', { type: 'X' }))],
+    );
     expect(() => runOf(endless, choose)).toThrow(
       'the processes of n send each other more than 10000 events in one step (last: X to n/b)',
     );
@@ -108,11 +117,11 @@ describe('sends within a node', () => {
   test('carry the address of their sender', () => {
     // A set, because some steps run twice to check that they are deterministic.
     const observed = new Set<string>();
-    const noting = assign(({ event }: ActionArgs) => {
+    const recordEvent = assign(({ event }: ActionArgs) => {
       observed.add((event as ActionArgs['event'] & { readonly from: string }).from);
       return {};
     });
-    runOf(hosted([emit(send('b', { type: 'X' }))], [noting]), choose);
+    runOf(colocatedSystem([emit(send('b', { type: 'X' }))], [recordEvent]), choose);
     expect([...observed]).toEqual(['n/a']);
   });
 });
@@ -135,7 +144,7 @@ describe('families', () => {
     },
   } as never);
   const finished: unknown[] = [];
-  const boss = (actions: Actions): AnySystem =>
+  const familySystem = (actions: Actions): AnySystem =>
     defineSystem({
       name: 'families',
       nodes: () => ({
@@ -166,10 +175,10 @@ describe('families', () => {
       }),
     });
   const choose: Decision = { type: 'choose', process: 'n/boss', event: go };
-  const starting = (key: string) => emit(start('worker', key, { key }));
+  const startWorker = (key: string) => emit(start('worker', key, { key }));
 
   test('an instance starts with its input, lives at its address and is seen by views', () => {
-    const { lines, view } = runOf(boss([starting('k2'), starting('k1')]), choose);
+    const { lines, view } = runOf(familySystem([startWorker('k2'), startWorker('k1')]), choose);
     expect(lines).toContain('start n/worker/k1');
     expect(view.all.map(({ address }) => address)).toEqual([
       'n/boss',
@@ -182,7 +191,7 @@ describe('families', () => {
 
   test('the output of an instance in its final state goes to the process that started it', () => {
     const end: Decision = { type: 'choose', process: 'n/worker/k1', event: { type: 'END' } };
-    const { lines, view } = runOf(boss([starting('k1')]), choose, end);
+    const { lines, view } = runOf(familySystem([startWorker('k1')]), choose, end);
     expect(lines).toEqual(['n/worker/k1 gets END', 'cancel', 'n/boss gets FINISHED', 'mark heard']);
     expect(finished.at(-1)).toEqual({
       type: 'FINISHED',
@@ -195,19 +204,22 @@ describe('families', () => {
   });
 
   test('a stopped instance is removed with its timers, and sends no notification', () => {
-    const { lines, view } = runOf(boss([starting('k1'), emit(stop('worker', 'k1'))]), choose);
+    const { lines, view } = runOf(
+      familySystem([startWorker('k1'), emit(stop('worker', 'k1'))]),
+      choose,
+    );
     expect(lines).toContain('stop n/worker/k1');
     expect(lines).not.toContain('n/boss gets FINISHED');
     expect(view.all).toHaveLength(1);
   });
 
   test('stopping an instance that is not running has no effect', () => {
-    expect(() => runOf(boss([emit(stop('worker', 'nobody'))]), choose)).not.toThrow();
+    expect(() => runOf(familySystem([emit(stop('worker', 'nobody'))]), choose)).not.toThrow();
   });
 
   test('an instance started again after a crash recovers from its records', () => {
     const { view } = runOf(
-      boss([starting('k1')]),
+      familySystem([startWorker('k1')]),
       choose,
       { type: 'crash', node: 'n' },
       { type: 'restart', node: 'n', tail: 1 },
@@ -249,13 +261,13 @@ describe('families', () => {
   });
 
   test('an invalid start is reported', () => {
-    expect(() => runOf(boss([starting('k1'), starting('k1')]), choose)).toThrow(
+    expect(() => runOf(familySystem([startWorker('k1'), startWorker('k1')]), choose)).toThrow(
       'n/boss starts n/worker/k1, which is already running; stop it first, or use another key',
     );
-    expect(() => runOf(boss([emit(start('wroker', 'k', {}))]), choose)).toThrow(
+    expect(() => runOf(familySystem([emit(start('wroker', 'k', {}))]), choose)).toThrow(
       'node n has no such family; did you mean "worker"?',
     );
-    expect(() => runOf(boss([emit(start('worker', 'a/b', {}))]), choose)).toThrow(
+    expect(() => runOf(familySystem([emit(start('worker', 'a/b', {}))]), choose)).toThrow(
       'with the key "a/b"; a key is a string without "/"',
     );
   });

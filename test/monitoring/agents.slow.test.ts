@@ -37,8 +37,12 @@ test('exporters that nobody scrapes change no other decision of a run', () => {
     run(system, { seed, scenario, parameters: { policy }, horizonMs: 4000, trace: 'decisions' })
       // Ignore the clock readings that a node records when its exporter has a clock.
       .trace.map(({ atUs, decision }) => {
-        const { now: _, waitedMs: __, ...what } = decision as { now?: number; waitedMs?: number };
-        return JSON.stringify([atUs, what]);
+        const {
+          now: _,
+          waitedMs: __,
+          ...untimed
+        } = decision as { now?: number; waitedMs?: number };
+        return JSON.stringify([atUs, untimed]);
       });
   fc.assert(
     fc.property(
@@ -56,7 +60,7 @@ test('exporters that nobody scrapes change no other decision of a run', () => {
 });
 
 /** A short run with a passive monitor. Returns both the monitor's series and those computed from the run. */
-function watched(faults: readonly Fault[] = [], scenario = 'dependency-down') {
+function runWithMonitor(faults: readonly Fault[] = [], scenario = 'dependency-down') {
   const system = monitoredShop({ rules, acts: {}, everyMs: 500 });
   const result = watchRun(
     system,
@@ -82,7 +86,7 @@ const times = Array.from({ length: 10 }, (_, index) => index * 500);
 
 describe('a monitor in the system', () => {
   test('sees the same as an external monitor, slightly later', () => {
-    const { run: result, inside, series, alerts } = watched();
+    const { run: result, inside, series, alerts } = runWithMonitor();
     for (const atMs of times)
       for (const expression of ['up{job!="monitor"}', 'count(requests_total) > 0'])
         expect([atMs, valuesOf(inside, expression, atMs)]).toEqual([
@@ -105,12 +109,12 @@ describe('a monitor in the system', () => {
     ]);
   });
 
-  const lasting = { atMs: 900, forMs: 1000, links: [['payments1', 'monitor']] } as const;
+  const faultWindow = { atMs: 900, forMs: 1000, links: [['payments1', 'monitor']] } as const;
   test.each<[string, Fault]>([
-    ['lost', { fault: 'loss', probability: 1, ...lasting }],
-    ['late', { fault: 'delay', by: constant(400), ...lasting }],
+    ['lost', { fault: 'loss', probability: 1, ...faultWindow }],
+    ['late', { fault: 'delay', by: constant(400), ...faultWindow }],
   ])('treats a response that is %s as missing', (_, fault) => {
-    const { inside, series } = watched([fault], 'quiet');
+    const { inside, series } = runWithMonitor([fault], 'quiet');
     const up = 'up{instance="payments1"}';
     expect(times.map((atMs) => valuesOf(inside, up, atMs))).toEqual(
       times.map((atMs) => [atMs === 1000 || atMs === 1500 ? 0 : 1]),
@@ -125,11 +129,11 @@ describe('a monitor in the system', () => {
   test('that takes no action changes no response', () => {
     const options = { seed: 5, scenario: 'dependency-down', horizonMs: 5000 } as const;
     const { latency, returned, errors } = run(incidentSystem, options).metrics.operations;
-    expect(watched().run.metrics.operations).toMatchObject({ latency, returned, errors });
+    expect(runWithMonitor().run.metrics.operations).toMatchObject({ latency, returned, errors });
   });
 
   test('reads the counters that the marks of the nodes give', () => {
-    const { inside, series } = watched([], 'quiet');
+    const { inside, series } = runWithMonitor([], 'quiet');
     // All requests have ended by then, so the millisecond that a scrape takes makes no difference.
     for (const expression of [
       'sum(requests_total)',

@@ -46,14 +46,14 @@ describe('random samples', () => {
     const minutes = Array.from({ length: 50 }, (_, index) => index);
     const configs = minutes.map((atMinutes) => ({ expression: 'ALERTS', atMinutes }));
     const text = queryPromtool(series, configs, rules);
-    const statesOf = (got: string): readonly string[] =>
-      [...got.matchAll(/a="(\d+)", alertname="(\w+)", alertstate="(\w+)"/g)]
+    const statesOf = (output: string): readonly string[] =>
+      [...output.matchAll(/a="(\d+)", alertname="(\w+)", alertstate="(\w+)"/g)]
         .map(([, ...text]) => text.join(' '))
         .sort();
     let compared = 0;
     for (const minute of minutes) {
-      const own = evaluate('ALERTS', store, minute * 60_000);
-      const found = own.type === 'vector' ? own.samples : [];
+      const actual = evaluate('ALERTS', store, minute * 60_000);
+      const found = actual.type === 'vector' ? actual.samples : [];
       const states = found.map(
         ({ labels: { a, alertname, alertstate } }) => `${a} ${alertname} ${alertstate}`,
       );
@@ -67,12 +67,14 @@ describe('random samples', () => {
     fc.assert(
       fc.property(samples, fc.integer({ min: 0, max: 5 }), (values, minutes) => {
         let alert = newAlert(minutes * 60_000, 0);
-        let held = 0;
+        let trueMinutes = 0;
         for (const [minute, value] of values.entries()) {
           const before = alert.value;
           alert = nextAlert(alert, value === 1, minute * 60_000);
-          held = value === 1 ? held + 1 : 0;
-          expect(alert.value).toBe(held === 0 ? 'inactive' : held > minutes ? 'firing' : 'pending');
+          trueMinutes = value === 1 ? trueMinutes + 1 : 0;
+          expect(alert.value).toBe(
+            trueMinutes === 0 ? 'inactive' : trueMinutes > minutes ? 'firing' : 'pending',
+          );
           if (minutes > 0 && alert.value === 'firing') expect(before).not.toBe('inactive');
         }
       }),
@@ -118,7 +120,7 @@ describe('real-world rule unit tests', () => {
 describe('a total outage at 99.9 % crosses the factor of a burn rate when the windows say', () => {
   // Site Reliability Workbook, chapter 5. The threshold of the first row is crossed after 51.84 s.
   const path = sharedPath('oracles/monitoring.json');
-  const known = hasSharedData('oracles/monitoring.json')
+  const oracle = hasSharedData('oracles/monitoring.json')
     ? (JSON.parse(readFileSync(path, 'utf8')) as {
         readonly burnRate: { readonly rows: readonly BurnRate[] };
       })
@@ -130,7 +132,7 @@ describe('a total outage at 99.9 % crosses the factor of a burn rate when the wi
     shortWindow: '5m',
     factor: 14.4,
   };
-  test.each(known?.burnRate.rows ?? [pages])('$factor over $longWindow', (row) => {
+  test.each(oracle?.burnRate.rows ?? [pages])('$factor over $longWindow', (row) => {
     const { sloPeriodDays, budgetFraction, longWindow, shortWindow, factor } = row;
     const longMs = durationMs(longWindow) as number;
     expect((budgetFraction * sloPeriodDays * 86_400_000) / longMs).toBeCloseTo(factor, 6);
@@ -141,9 +143,9 @@ describe('a total outage at 99.9 % crosses the factor of a burn rate when the wi
       store.add({ __name__: 'all' }, step * stepMs, step * 100);
       store.add({ __name__: 'bad' }, step * stepMs, Math.max(0, step - 3600) * 100);
     }
-    const burns = (window: string): string =>
+    const burnRateExpression = (window: string): string =>
       `increase(bad[${window}]) / increase(all[${window}]) > ${factor} * 0.001`;
-    const rule = `${burns(longWindow)} and ${burns(shortWindow)}`;
+    const rule = `${burnRateExpression(longWindow)} and ${burnRateExpression(shortWindow)}`;
     const first = Array.from({ length: 100 }, (_, step) => step).find((step) => {
       const value = evaluate(rule, store, (3600 + step) * stepMs);
       return value.type === 'vector' && value.samples.length > 0;

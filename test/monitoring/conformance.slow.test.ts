@@ -58,12 +58,12 @@ test.each([
 });
 
 test('a printed expression is read as the same expression', () => {
-  const plain = (text: string): string => JSON.stringify(parseExpression(text));
+  const astOf = (text: string): string => JSON.stringify(parseExpression(text));
   fc.assert(
     fc.property(expressions, (text) => {
       // After a bare `group_left`, parentheses hold labels: the generated text is invalid.
       fc.pre(!text.includes('group_left ('));
-      expect(plain(describeExpression(parseExpression(text)))).toBe(plain(text));
+      expect(astOf(describeExpression(parseExpression(text)))).toBe(astOf(text));
     }),
     { seed: 3, numRuns: 300 },
   );
@@ -87,9 +87,9 @@ test('the indexed rate of a long window equals that of a copy of its samples', (
     fc.property(fc.array(step, { minLength: 400, maxLength: 400 }), (steps) => {
       const store = new SeriesStore();
       let total = 0;
-      for (const [index, by] of steps.entries()) {
-        total = by === -1 ? 0 : total + (by ?? 0);
-        store.add({ __name__: 'x' }, index * 1000, by === null ? null : total);
+      for (const [index, increment] of steps.entries()) {
+        total = increment === -1 ? 0 : total + (increment ?? 0);
+        store.add({ __name__: 'x' }, index * 1000, increment === null ? null : total);
         if (index < 300 || index % 20 !== 0) continue;
         const window = evaluate('x[290s]', store, index * 1000);
         const copy = new SeriesStore();

@@ -154,8 +154,8 @@ test('a condition that always holds is a false alarm, however long `for` is', ()
 
 test('detectors learn only from values before the incident', () => {
   const failures = 'sum(rate(requests_total{code!="ok"}[1m]))';
-  const [, without] = figuresOf(down, { detect: failures }).alerts;
-  expect(without).toMatchObject({ delaysMs: [], reasons: [{ kind: 'no-baseline' }] });
+  const [, noBaseline] = figuresOf(down, { detect: failures }).alerts;
+  expect(noBaseline).toMatchObject({ delaysMs: [], reasons: [{ kind: 'no-baseline' }] });
   const incident = siteIncident({ faults: [storeDown(minute, 10 * minute)] });
   const [, early] = figuresOf(down, { incident, detect: `${failures} or vector(0)` }).alerts;
   expect(early?.delaysMs[0]).toBeLessThan(31_000);

@@ -18,11 +18,11 @@ function normals(seed: string): () => number {
 }
 
 /** The mean number of values until the first alarm. */
-function meanRunLength(make: () => Detector, shift: number, runs: number): number {
+function meanRunLength(createDetector: () => Detector, shift: number, runs: number): number {
   const next = normals(`run length ${shift}`);
   let total = 0;
   for (let run = 0; run < runs; run++) {
-    const detector = make();
+    const detector = createDetector();
     let length = 1;
     while (detector(next() + shift) !== 'alarm') length++;
     total += length;
@@ -30,27 +30,29 @@ function meanRunLength(make: () => Detector, shift: number, runs: number): numbe
   return total / runs;
 }
 
-const known = { mean: 0, deviation: 1 };
+const baseline = { mean: 0, deviation: 1 };
 
 describe('mean run lengths without and with a shift of one standard deviation', () => {
   // From Page 1954, and Lucas and Saccucci 1990. The EWMA values are means of 300,000 simulated runs.
   test.each([
-    ['cusum k 0.5 h 5', () => cusum({ known }), 465, 10.4],
-    ['ewma 0.1, 2.814', () => ewma({ known, lambda: 0.1, limit: 2.814 }), 499, 10.3],
-    ['ewma 0.2, 2.962', () => ewma({ known, lambda: 0.2, limit: 2.962 }), 500, 10.6],
-  ])('%s', (_, make, without, shifted) => {
+    ['cusum k 0.5 h 5', () => cusum({ known: baseline }), 465, 10.4],
+    ['ewma 0.1, 2.814', () => ewma({ known: baseline, lambda: 0.1, limit: 2.814 }), 499, 10.3],
+    ['ewma 0.2, 2.962', () => ewma({ known: baseline, lambda: 0.2, limit: 2.962 }), 500, 10.6],
+  ])('%s', (_, createDetector, unshifted, shifted) => {
     const runs = 3000;
     // Run lengths are nearly geometric, so their standard deviation equals their mean. Allow four standard errors.
-    const share = 4 / Math.sqrt(runs);
-    expect(Math.abs(meanRunLength(make, 0, runs) / without - 1)).toBeLessThan(share);
-    expect(Math.abs(meanRunLength(make, 1, runs) / shifted - 1)).toBeLessThan(share);
+    const tolerance = 4 / Math.sqrt(runs);
+    expect(Math.abs(meanRunLength(createDetector, 0, runs) / unshifted - 1)).toBeLessThan(
+      tolerance,
+    );
+    expect(Math.abs(meanRunLength(createDetector, 1, runs) / shifted - 1)).toBeLessThan(tolerance);
   });
 });
 
-describe.each(Object.entries(detectors))('%s', (_, make) => {
+describe.each(Object.entries(detectors))('%s', (_, createDetector) => {
   test('learns first, is quiet in normal times, and finds a large shift at once', () => {
     const next = normals('usual');
-    const detector = make();
+    const detector = createDetector();
     const text = Array.from({ length: 60 }, () => detector(100 + next()));
     expect(text[0]).toBe('unknown');
     expect(text.slice(-20).filter((item) => item === 'alarm').length).toBeLessThanOrEqual(1);

@@ -21,7 +21,7 @@ const matchings = [
   'ignoring(b) group_left(le)',
 ];
 
-export const givenSeries = [
+export const inputSeries = [
   { series: 'x{a="1",b="u"}', values: '0+60x20' },
   { series: 'x{a="2",b="u"}', values: '5 4 _ stale 3 9 8 7 6 5 4 4 4' },
   { series: 'x{a="2",b="v"}', values: '1 1 2 3 5 8 13 0 1 1 2 3 5' },
@@ -49,7 +49,7 @@ const range = fc
     fc.constantFrom('1m', '2m', '5m', '7m30s', '10m'),
     fc.constantFrom('', ' offset 3m'),
   )
-  .map(([of, length, offset]) => `${of}[${length}]${offset}`);
+  .map(([operand, length, offset]) => `${operand}[${length}]${offset}`);
 
 /**
  * Omitted: dates of NaN, `topk` among equal values, and `atan2`, for which promtool 2.42 is not a reliable reference.
@@ -65,42 +65,46 @@ export const expressions: fc.Arbitrary<string> = fc.letrec<{
     number: fc.oneof(
       { maxDepth: 2 },
       fc.constantFrom('0', '1', '2', '0.5', '-3', '1e3', 'time()'),
-      vector.map((of) => `scalar(${of})`),
+      vector.map((operand) => `scalar(${operand})`),
     ),
     window: fc.oneof(
       { maxDepth: 3 },
       range,
       fc
         .tuple(vector, fc.constantFrom('5m:1m', '5m:', '4m:30s', '10m:3m'))
-        .map(([of, length]) => `(${of})[${length}]`),
+        .map(([operand, length]) => `(${operand})[${length}]`),
     ),
     vector: fc.oneof(
       { maxDepth: 3 },
       selector,
-      fc.tuple(fc.constantFrom(...values), tie('window')).map(([name, of]) => `${name}(${of})`),
-      fc.tuple(fc.constantFrom(...functions), vector).map(([name, of]) => `${name}(${of})`),
-      fc.tuple(number, tie('window')).map(([q, of]) => `quantile_over_time(${q}, ${of})`),
-      fc.tuple(tie('window'), number).map(([of, t]) => `predict_linear(${of}, ${t})`),
-      fc.tuple(vector, number).map(([of, max]) => `clamp_max(${of}, ${max})`),
-      fc.tuple(number, vector).map(([q, of]) => `histogram_quantile(${q}, ${of})`),
+      fc
+        .tuple(fc.constantFrom(...values), tie('window'))
+        .map(([name, operand]) => `${name}(${operand})`),
+      fc
+        .tuple(fc.constantFrom(...functions), vector)
+        .map(([name, operand]) => `${name}(${operand})`),
+      fc.tuple(number, tie('window')).map(([q, operand]) => `quantile_over_time(${q}, ${operand})`),
+      fc.tuple(tie('window'), number).map(([operand, t]) => `predict_linear(${operand}, ${t})`),
+      fc.tuple(vector, number).map(([operand, max]) => `clamp_max(${operand}, ${max})`),
+      fc.tuple(number, vector).map(([q, operand]) => `histogram_quantile(${q}, ${operand})`),
       fc
         .tuple(
           fc.constantFrom('sum', 'avg', 'min', 'max', 'count', 'group', 'stddev', 'stdvar'),
           fc.constantFrom('', ' by (a)', ' by (b, le)', ' without (a)'),
           vector,
         )
-        .map(([name, by, of]) => `${name}${by} (${of})`),
-      fc.tuple(number, vector).map(([q, of]) => `quantile by (a) (${q}, ${of})`),
-      vector.map((of) => `-(${of})`),
-      vector.map((of) => `label_replace(${of}, "c", "$1-z", "a", "(.).*")`),
-      vector.map((of) => `label_join(${of}, "c", "/", "a", "b")`),
+        .map(([name, grouping, operand]) => `${name}${grouping} (${operand})`),
+      fc.tuple(number, vector).map(([q, operand]) => `quantile by (a) (${q}, ${operand})`),
+      vector.map((operand) => `-(${operand})`),
+      vector.map((operand) => `label_replace(${operand}, "c", "$1-z", "a", "(.).*")`),
+      vector.map((operand) => `label_join(${operand}, "c", "/", "a", "b")`),
       fc
         .tuple(vector, fc.constantFrom(...operators), fc.constantFrom(...matchings), vector)
         .map(([left, operator, matching, right]) => {
-          const legal = /and|or|unless/.test(operator)
+          const validMatching = /and|or|unless/.test(operator)
             ? matching.replace(/ group.*/, '')
             : matching;
-          return `(${left}) ${operator} ${legal} (${right})`;
+          return `(${left}) ${operator} ${validMatching} (${right})`;
         }),
       fc
         .tuple(vector, fc.constantFrom('+', '/', '%', '^', '==', '<', '<= bool'), number)

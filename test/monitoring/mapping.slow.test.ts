@@ -12,20 +12,21 @@ import { matcherOf } from '../../src/monitoring/promql/regex.ts';
 import type { AlertAnalysis } from '../../src/studies/alerts/alert-figures.ts';
 import { figuresOf, loadEvery, minute, siteIncident, storeDown } from './site.ts';
 
-const once = siteIncident({
+const singleOutage = siteIncident({
   horizonMs: 10 * minute,
   faults: [storeDown(2 * minute, 6 * minute)],
   workload: [loadEvery(2000)],
 });
-const traffic = once.run('1');
-const incident = { ...once, run: () => traffic };
-const alertOn = (expression: string, more = '') => `{ alert: A, expr: '${expression}'${more} }`;
+const traffic = singleOutage.run('1');
+const incident = { ...singleOutage, run: () => traffic };
+const alertOn = (expression: string, extraFields = '') =>
+  `{ alert: A, expr: '${expression}'${extraFields} }`;
 const analyse = (rules: string, changes: Partial<AlertAnalysis> = {}) =>
   figuresOf(rules, { incident, ...changes });
-const share = (part: string, all: string): string =>
+const ratio = (part: string, all: string): string =>
   `sum(rate(${part}[5m])) / sum(rate(${all}[5m]))`;
-const errors = (metric: string, failed: string, both = ''): string =>
-  share(`${metric}{${failed},${both}}`, `${metric}{${both}}`);
+const errors = (metric: string, failed: string, commonLabels = ''): string =>
+  ratio(`${metric}{${failed},${commonLabels}}`, `${metric}{${commonLabels}}`);
 
 // Every request fails and takes 40 ms instead of at most 30. Each ratio passes 0.44 after about 130 s, which the scrape
 // at 135 s sees.
@@ -46,11 +47,11 @@ test.each([
   errors('nginx_ingress_controller_requests', 'status!~"[1-4].*"', 'ingress!=""'),
   errors('haproxy_backend_http_responses_total', 'code="5xx"'),
   errors('api_requests_total', 'kind="failure"'),
-  share('grpc_server_handled_total{grpc_code=~"Unknown|Internal"}', 'grpc_server_started_total'),
-  share('shop_errors_total', 'shop_http_requests_total'),
-  `1 - ${share('http_requests_total{code=~"2.."}', 'http_requests_total')}`,
-  `1 - ${share('http_request_duration_seconds_bucket{le="0.035"}', 'http_request_duration_seconds_count')}`,
-  `1 - ${share('istio_request_duration_milliseconds_bucket{le="35"}', 'istio_request_duration_milliseconds_count')}`,
+  ratio('grpc_server_handled_total{grpc_code=~"Unknown|Internal"}', 'grpc_server_started_total'),
+  ratio('shop_errors_total', 'shop_http_requests_total'),
+  `1 - ${ratio('http_requests_total{code=~"2.."}', 'http_requests_total')}`,
+  `1 - ${ratio('http_request_duration_seconds_bucket{le="0.035"}', 'http_request_duration_seconds_count')}`,
+  `1 - ${ratio('istio_request_duration_milliseconds_bucket{le="35"}', 'istio_request_duration_milliseconds_count')}`,
 ])('%s', (expression) => {
   expect(analyse(alertOn(`${expression} > 0.44`)).alerts).toMatchObject([
     { delaysMs: [135_001], falseAlarms: 0 },

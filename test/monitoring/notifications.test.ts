@@ -13,7 +13,7 @@ const [rule] =
   readRules('groups: [{ name: g, rules: [{ alert: A, expr: up }] }]', 'f')[0]?.rules ?? [];
 
 /** Times in seconds. */
-const fires = (labels: Record<string, string>, from: number, until?: number) =>
+const firingPeriod = (labels: Record<string, string>, from: number, until?: number) =>
   ({
     alert: { rule, labels },
     pendingMs: 0,
@@ -21,10 +21,10 @@ const fires = (labels: Record<string, string>, from: number, until?: number) =>
     endMs: until && until * 1000,
   }) as AlertPeriod;
 
-function sent(route: string, periods: readonly AlertPeriod[], more = ''): readonly string[] {
+function sent(route: string, periods: readonly AlertPeriod[], extraConfig = ''): readonly string[] {
   const text = `route: { receiver: a, group_wait: 10s, group_interval: 1m, ${route} }
 receivers: [{ name: a, webhook_configs: [{}] }, { name: b, slack_configs: [{}] }, { name: nobody }]
-${more}`;
+${extraConfig}`;
   return notificationsOf(periods, readAlertmanagerConfig(text, 'f'), 400_000).map(
     ({ atMs, receiver, firing, resolved }) =>
       `${atMs / 1000} ${receiver} ${firing.length}/${resolved.length}`,
@@ -32,7 +32,7 @@ ${more}`;
 }
 
 test('an alert that joins a group waits for group_interval, and one with a group of its own for group_wait', () => {
-  const periods = [fires({ n: '1' }, 0, 200), fires({ n: '2' }, 20, 200)];
+  const periods = [firingPeriod({ n: '1' }, 0, 200), firingPeriod({ n: '2' }, 20, 200)];
   expect(sent('', periods)).toEqual(['10 a 1/0', '70 a 2/0', '250 a 0/2']);
   expect(sent('group_by: [n]', periods)).toEqual([
     '10 a 1/0',
@@ -43,7 +43,7 @@ test('an alert that joins a group waits for group_interval, and one with a group
 });
 
 test('a notification is repeated at the first flush after repeat_interval', () => {
-  expect(sent('repeat_interval: 150s', [fires({}, 0)])).toEqual([
+  expect(sent('repeat_interval: 150s', [firingPeriod({}, 0)])).toEqual([
     '10 a 1/0',
     '190 a 1/0',
     '370 a 1/0',
@@ -51,9 +51,9 @@ test('a notification is repeated at the first flush after repeat_interval', () =
 });
 
 test('an alert that resolves within group_wait, or flaps between two flushes, sends nothing new', () => {
-  expect(sent('', [fires({}, 0, 5)])).toEqual([]);
-  expect(sent('', [fires({}, 0, 20), fires({}, 40)])).toEqual(['10 a 1/0']);
-  expect(sent('', [fires({}, 0, 20), fires({}, 100)])).toEqual([
+  expect(sent('', [firingPeriod({}, 0, 5)])).toEqual([]);
+  expect(sent('', [firingPeriod({}, 0, 20), firingPeriod({}, 40)])).toEqual(['10 a 1/0']);
+  expect(sent('', [firingPeriod({}, 0, 20), firingPeriod({}, 100)])).toEqual([
     '10 a 1/0',
     '70 a 0/1',
     '110 a 1/0',
@@ -63,7 +63,7 @@ test('an alert that resolves within group_wait, or flaps between two flushes, se
 test('the first matching route wins unless it continues, and inherits its timers', () => {
   const routes = (continues: boolean) =>
     `routes: [{ matchers: ['s =~ "p.*"'], receiver: b, continue: ${continues} }, { match: { s: page }, group_wait: 0s }, { receiver: nobody }]`;
-  const periods = [fires({ s: 'page' }, 0, 30), fires({ s: 'info' }, 0)];
+  const periods = [firingPeriod({ s: 'page' }, 0, 30), firingPeriod({ s: 'info' }, 0)];
   // Slack does not report resolved alerts by default.
   expect(sent(routes(false), periods)).toEqual(['10 b 1/0']);
   expect(sent(routes(true), periods)).toEqual(['0 a 1/0', '10 b 1/0', '60 a 0/1']);
@@ -74,9 +74,9 @@ test('an alert is inhibited while a source with equal labels fires', () => {
     'inhibit_rules: [{ source_matchers: [s=page], target_matchers: [s=info], equal: [n] }]';
   const route = 'group_by: ["..."], routes: [{ match: { s: page }, receiver: nobody }]';
   const periods = [
-    fires({ s: 'page', n: '1' }, 0, 100),
-    fires({ s: 'info', n: '1' }, 0),
-    fires({ s: 'info', n: '2' }, 5),
+    firingPeriod({ s: 'page', n: '1' }, 0, 100),
+    firingPeriod({ s: 'info', n: '1' }, 0),
+    firingPeriod({ s: 'info', n: '2' }, 5),
   ];
   expect(sent(route, periods, inhibit)).toEqual(['15 a 1/0', '130 a 1/0']);
 });

@@ -6,7 +6,7 @@ import { bucketQuantile, quantileOf } from '../../src/monitoring/promql/quantile
 import { parseLabels, parseValues } from '../../src/monitoring/rules/series-notation.ts';
 import { describeLabels } from '../../src/monitoring/series.ts';
 import { hasTool } from '../prerequisites.ts';
-import { expressions, givenSeries } from './expressions.ts';
+import { expressions, inputSeries } from './expressions.ts';
 import { queryPromtool } from './promtool.ts';
 
 function storeOf(
@@ -19,10 +19,10 @@ function storeOf(
   return store;
 }
 
-const store = storeOf(givenSeries);
+const store = storeOf(inputSeries);
 
 /** Our result in the form `{a="1"} 2.5; ...`, rounded to the precision of the comparison. */
-function ours(expression: string, atMinutes: number): string {
+function evaluateLocally(expression: string, atMinutes: number): string {
   let value: ReturnType<typeof evaluate>;
   try {
     value = evaluate(expression, store, atMinutes * 60_000);
@@ -33,10 +33,10 @@ function ours(expression: string, atMinutes: number): string {
   return textOf(samples.map((sample) => [describeLabels(sample.labels), sample.value] as const));
 }
 
-function theirs(output: string): string {
+function parsePromtoolOutput(output: string): string {
   if (/, err: /.test(output)) return 'a mistake';
-  const got = /got: ([\s\S]*)$/.exec(output)?.[1] ?? '';
-  const samples = [...got.matchAll(/(\{[^}]*\}) (\S+?)(?=, \{|$)/g)].map(
+  const resultText = /got: ([\s\S]*)$/.exec(output)?.[1] ?? '';
+  const samples = [...resultText.matchAll(/(\{[^}]*\}) (\S+?)(?=, \{|$)/g)].map(
     ([, labels = '', value = '']) => {
       const pairs = [...labels.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, text]) => [name, text]);
       const number = /Inf/.test(value) ? Number(value.replace(/Inf/, 'Infinity')) : Number(value);
@@ -62,13 +62,16 @@ test.runIf(hasTool('promtool'))(
     const configs = fc
       .sample(fc.tuple(expressions, fc.integer({ min: 0, max: 20 })), { seed: 7, numRuns: 800 })
       .map(([expression, atMinutes]) => ({ expression, atMinutes }));
-    const text = queryPromtool(givenSeries, configs);
+    const text = queryPromtool(inputSeries, configs);
     expect(text.length).toBe(configs.length);
-    const different = configs.flatMap(({ expression, atMinutes }, index) => {
-      const [own, other] = [ours(expression, atMinutes), theirs(text[index] as string)];
-      return own === other ? [] : [{ expression, atMinutes, own, other }];
+    const mismatches = configs.flatMap(({ expression, atMinutes }, index) => {
+      const [actual, other] = [
+        evaluateLocally(expression, atMinutes),
+        parsePromtoolOutput(text[index] as string),
+      ];
+      return actual === other ? [] : [{ expression, atMinutes, own: actual, other }];
     });
-    expect(different).toEqual([]);
+    expect(mismatches).toEqual([]);
   },
 );
 
@@ -82,7 +85,7 @@ describe('without promtool', () => {
     ['absent(z{q="r"})', 1, '{q="r"} 1'],
     ['y / on(b) x', 5, 'a mistake'],
   ])('%s', (expression, atMinutes, expected) => {
-    expect(ours(expression, atMinutes)).toBe(expected);
+    expect(evaluateLocally(expression, atMinutes)).toBe(expected);
   });
 });
 
@@ -134,9 +137,9 @@ describe('quantiles', () => {
           const exact = [...values].sort((a, b) => a - b)[
             Math.ceil(q * values.length - 1e-9) - 1
           ] as number;
-          const place = buckets.findIndex((bound) => exact <= bound);
-          expect(found).toBeLessThanOrEqual(buckets[place] as number);
-          expect(found).toBeGreaterThanOrEqual(buckets[place - 1] ?? 0);
+          const bucketIndex = buckets.findIndex((bound) => exact <= bound);
+          expect(found).toBeLessThanOrEqual(buckets[bucketIndex] as number);
+          expect(found).toBeGreaterThanOrEqual(buckets[bucketIndex - 1] ?? 0);
         },
       ),
       { seed: 1 },

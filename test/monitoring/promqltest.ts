@@ -55,8 +55,8 @@ function runEval(
 ): Omit<Outcome, 'line'> {
   const [, at, from = at, to = at, step = '1s', query = ''] =
     /^eval\w* (?:instant at (\S+)|range from (\S+) to (\S+) step (\S+))\s+(.*)$/.exec(head) ?? [];
-  const expects = (word: string) =>
-    body.find((candidate) => candidate.startsWith(`expect ${word}`));
+  const expects = (keyword: string) =>
+    body.find((candidate) => candidate.startsWith(`expect ${keyword}`));
   const mustFail = head.startsWith('eval_fail') || expects('fail') !== undefined;
   const times: number[] = [];
   for (let ms = timeOf(from as string); ms <= timeOf(to as string); ms += timeOf(step))
@@ -89,8 +89,8 @@ function runEval(
     }
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    const isNamed = /is not supported/.test(error.message);
-    const result = mustFail ? 'passed' : isNamed ? 'rejected' : 'wrong';
+    const isUnsupported = /is not supported/.test(error.message);
+    const result = mustFail ? 'passed' : isUnsupported ? 'rejected' : 'wrong';
     return { query, result, detail: error.message };
   }
   const expected: Points = new Map();
@@ -101,8 +101,12 @@ function runEval(
   }
   const isOrdered = !expects('ordered') || `${[...expected.keys()]}` === `${[...found.keys()]}`;
   if (!mustFail && isOrdered && areEqual(expected, found)) return { query, result: 'passed' };
-  const show = (points: Points): string => [...points].join('; ');
-  return { query, result: 'wrong', detail: `expected ${show(expected)}, found ${show(found)}` };
+  const formatPoints = (points: Points): string => [...points].join('; ');
+  return {
+    query,
+    result: 'wrong',
+    detail: `expected ${formatPoints(expected)}, found ${formatPoints(found)}`,
+  };
 }
 
 /** With the relative tolerance of Prometheus's test runner. */

@@ -55,10 +55,10 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
       receivers: 2,
     });
 
-    const named = (name: string) => series.filter(({ metric }) => metric.__name__ === name);
+    const seriesNamed = (name: string) => series.filter(({ metric }) => metric.__name__ === name);
     const scrapeSeconds =
-      named('scrape_duration_seconds')[0]?.values.map(([, value]) => Number(value)) ?? [];
-    const skippedMs = [...named('up'), ...named('heartbeat')].reduce(
+      seriesNamed('scrape_duration_seconds')[0]?.values.map(([, value]) => Number(value)) ?? [];
+    const skippedMs = [...seriesNamed('up'), ...seriesNamed('heartbeat')].reduce(
       (sum, item) => sum + longestGapMs(item) - 1000,
       0,
     );
@@ -77,7 +77,7 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
 
     const firedMs = predicted.alerts.map(({ name, delaysMs, stayMs }) => {
       const { values = [] } =
-        named('ALERTS').find(
+        seriesNamed('ALERTS').find(
           ({ metric }) => metric.alertname === name && metric.alertstate === 'firing',
         ) ?? {};
       const [firstMs, lastMs] = [values[0], values.at(-1)].map(
@@ -88,12 +88,12 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
       return firstMs;
     });
 
-    const logged = (...text: readonly string[]): readonly number[] =>
+    const logTimes = (...text: readonly string[]): readonly number[] =>
       log
         .split('\n')
         .filter((line) => text.every((word) => line.includes(word)))
         .map((line) => Date.parse(/^ts=(\S+)/.exec(line)?.[1] ?? ''));
-    const deliveryMs = (logged('msg="Received alert"')[0] as number) - Math.min(...firedMs);
+    const deliveryMs = (logTimes('msg="Received alert"')[0] as number) - Math.min(...firedMs);
     for (const [receiver, count] of [
       ['pager', 4],
       ['chat', 3],
@@ -114,10 +114,10 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
             .sort(),
         );
       expect(received).toEqual(runs[0]?.map(({ firing }) => firing));
-      const timesMs = logged('msg="Notify success"', `receiver=${receiver}`);
+      const timesMs = logTimes('msg="Notify success"', `receiver=${receiver}`);
       expect(timesMs).toHaveLength(count);
       for (const [index, atMs] of timesMs.entries()) {
-        const flushMs = Math.max(...logged('msg=flushing').filter((item) => item <= atMs));
+        const flushMs = Math.max(...logTimes('msg=flushing').filter((item) => item <= atMs));
         const delaysMs = runs.flatMap((run) => run[index]?.delayMs ?? []);
         expectNear(
           `notification ${index + 1} of ${receiver}`,

@@ -32,7 +32,7 @@ export interface StoredSeries {
   readonly values: readonly (readonly [seconds: number, value: string])[];
 }
 
-const patience = { timeout: 90_000, interval: 200 };
+const pollOptions = { timeout: 90_000, interval: 200 };
 
 export async function runRealServers(script: Script) {
   const folder = folderWith({ 'rules.yml': script.rules });
@@ -60,14 +60,14 @@ export async function runRealServers(script: Script) {
       log += chunk;
     });
     const listening = /msg="Listening on" address=(127\.0\.0\.1:\d+)/;
-    await expect.poll(() => log, patience).toMatch(listening);
+    await expect.poll(() => log, pollOptions).toMatch(listening);
     return { address: listening.exec(log)?.[1], log: () => log };
   }
 
   try {
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const own = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-    folder.write('alertmanager.yml', script.alertmanager(`http://${own}/`));
+    const localAddress = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    folder.write('alertmanager.yml', script.alertmanager(`http://${localAddress}/`));
     const alertmanager = await start('prometheus-alertmanager', [
       '--config.file=alertmanager.yml',
       '--storage.path=notifications',
@@ -79,7 +79,7 @@ export async function runRealServers(script: Script) {
       `global: { scrape_interval: 1s, evaluation_interval: 1s }
 rule_files: [rules.yml]
 alerting: { alertmanagers: [{ static_configs: [{ targets: ['${alertmanager.address}'] }] }] }
-scrape_configs: [{ job_name: api, static_configs: [{ targets: ['${own}'] }] }]`,
+scrape_configs: [{ job_name: api, static_configs: [{ targets: ['${localAddress}'] }] }]`,
     );
     const prometheus = await start('prometheus', [
       '--config.file=prometheus.yml',
@@ -88,7 +88,7 @@ scrape_configs: [{ job_name: api, static_configs: [{ targets: ['${own}'] }] }]`,
     const isOver = () =>
       webhooks.filter(({ status }) => status === 'resolved').length >= script.receivers &&
       alertmanager.log().split('msg="Notify success"').length > webhooks.length;
-    await expect.poll(isOver, patience).toBe(true);
+    await expect.poll(isOver, pollOptions).toBe(true);
     const query = encodeURIComponent('{__name__=~".+"}[10m]');
     const [response] = await once(
       get(`http://${prometheus.address}/api/v1/query?query=${query}`),

@@ -4,9 +4,9 @@ import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { runJob } from '../../notebooks/editor/job.ts';
 import { exampleAt, examplePaths, textOf } from '../../notebooks/kit/course.ts';
-import { patience } from '../browser.ts';
+import { pollOptions } from '../browser.ts';
 import { counterpoint } from '../cli/terminal.ts';
-import { readersFolder } from '../examples/pages.ts';
+import { createUserFolder } from '../examples/pages.ts';
 import { describeLessons } from './lesson-pages.ts';
 
 const status = (page: Page) => page.locator('.editor-status').innerText();
@@ -29,13 +29,13 @@ describeLessons(['playground', 'lab-3'], (open) => {
     await page.getByLabel('Example').selectOption('The voting rules of Raft');
     await page.getByLabel('Code of raft-voting.ts').waitFor();
     await press(page, 'Check');
-    await expect.poll(() => status(page), patience).toMatch(/^holds in every reachable state/);
+    await expect.poll(() => status(page), pollOptions).toMatch(/^holds in every reachable state/);
 
     const source = edited('notebooks/examples/raft-voting.ts', 'context.votedFor === null', 'true');
     await replaceCode(page, source);
     await page.locator('.editor.is-stale').waitFor();
     await page.keyboard.press('ControlOrMeta+Enter');
-    await expect.poll(() => status(page), patience).toMatch(/^violated/);
+    await expect.poll(() => status(page), pollOptions).toMatch(/^violated/);
     const view = page.locator('.cluster-view');
     await view.locator('.stage').waitFor();
     await view.getByRole('button', { name: 'Go to start' }).click();
@@ -45,7 +45,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     // Playback pauses at the violation, however fast the machine is.
     await view.getByRole('button', { name: 'Play' }).click();
     await expect
-      .poll(() => view.locator('.status').innerText(), patience)
+      .poll(() => view.locator('.status').innerText(), pollOptions)
       .toContain('Violated: election safety');
     expect(await view.locator('[data-state=leader]').count()).toBe(2);
 
@@ -56,7 +56,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     await page.goto(new URL(link, page.url()).href);
     await page.reload();
     await expect
-      .poll(() => status(page), patience)
+      .poll(() => status(page), pollOptions)
       .toBe('violated in the linked run: election safety');
 
     const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download')]);
@@ -66,7 +66,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     // The link has no code: on the original rules its run is impossible.
     await press(page, 'Reset');
     await page.reload();
-    await expect.poll(() => status(page), patience).toContain('does not replay on the code');
+    await expect.poll(() => status(page), pollOptions).toContain('does not replay on the code');
     await close();
   });
 
@@ -82,7 +82,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
       ),
     );
     await press(page, 'Check');
-    await expect.poll(() => status(page), patience).toMatch(/^Line 11: .*reading 'b'/s);
+    await expect.poll(() => status(page), pollOptions).toMatch(/^Line 11: .*reading 'b'/s);
     expect(await page.locator('.cm-line:has(.cm-lintRange-error)').innerText()).toContain(
       'context.a.b',
     );
@@ -94,12 +94,12 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
     await press(page, 'Reset');
     await press(page, 'Run');
-    await expect.poll(() => status(page), patience).toMatch(/^holds: no property was violated/);
+    await expect.poll(() => status(page), pollOptions).toMatch(/^holds: no property was violated/);
     await press(page, 'Fuzz');
-    await expect.poll(() => status(page), patience).toMatch(/^violated in /);
+    await expect.poll(() => status(page), pollOptions).toMatch(/^violated in /);
     await page.getByLabel('Scope of Check').fill('crashs=1');
     await press(page, 'Check');
-    await expect.poll(() => status(page), patience).toMatch(/crashs.*crashes/);
+    await expect.poll(() => status(page), pollOptions).toMatch(/crashs.*crashes/);
     await close();
   });
 
@@ -118,7 +118,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     const solution = 'test/labs/solutions/3-commit-rule.ts';
     await replaceCode(page, edited(solution, ' && term === currentTerm', ''));
     await press(page, 'Grade');
-    await expect.poll(() => status(page), patience).toBe('6 of 10 points');
+    await expect.poll(() => status(page), pollOptions).toBe('6 of 10 points');
     expect(await text()).toContain('s1 committed entry 1 of term 1');
     await page.locator('.cluster-view [data-node=s3]').first().waitFor();
     await close();
@@ -147,7 +147,7 @@ test.each(examplePaths())('the editor and the command agree on %s', async (path)
     () => {},
   );
   if (!('report' in outcome)) throw new Error(outcome.message);
-  const folder = readersFolder();
+  const folder = createUserFolder();
   const options = scope === '' ? [] : ['--scope', scope];
   const { code, out } = await counterpoint([
     'check',

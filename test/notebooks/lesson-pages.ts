@@ -39,7 +39,7 @@ export interface OpenLesson {
   readonly close: () => Promise<void>;
 }
 
-interface Look {
+interface PageOptions {
   /** Whether experiments stay covered until a prediction is made. */
   readonly isCovered?: boolean;
   readonly width?: number;
@@ -47,7 +47,7 @@ interface Look {
 }
 
 /** Opens a lesson and waits until all of its cells have run. */
-export type OpenPage = (name: string, look?: Look) => Promise<OpenLesson>;
+export type OpenPage = (name: string, pageOptions?: PageOptions) => Promise<OpenLesson>;
 
 /**
  * A test suite over the pages of these lessons, reported as skipped without a browser. Runs of the `explored` systems

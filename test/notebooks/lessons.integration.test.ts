@@ -16,7 +16,7 @@ test('the cells of all lessons are typed', () => {
 });
 
 test('a type error is reported with its line in the Markdown, in cells and in values', () => {
-  const wrong = [
+  const invalidLesson = [
     '# Wrong',
     '',
     '```ts',
@@ -26,9 +26,9 @@ test('a type error is reported with its line in the Markdown, in cells and in va
     '',
     `**1**<!--\${b}-->`,
   ];
-  const complaints = checkLessons(['99-wrong'], () => wrong.join('\n'));
-  expect(complaints).toContain('notebooks/99-wrong.md(4,7): error TS2322');
-  expect(complaints).toMatch(
+  const diagnostics = checkLessons(['99-wrong'], () => invalidLesson.join('\n'));
+  expect(diagnostics).toContain('notebooks/99-wrong.md(4,7): error TS2322');
+  expect(diagnostics).toMatch(
     /notebooks\/99-wrong\.md\(8,\d+\): error TS2304: Cannot find name 'b'/,
   );
 });
@@ -62,8 +62,8 @@ test.each(lessonNames())(
     }
     expect(readFileSync(file, 'utf8')).toBe(markdown);
     const number = name.slice(0, 'NN-'.length);
-    const kept = readdirSync(pictures).filter((picture) => picture.startsWith(number));
-    expect(kept.sort()).toEqual([...figures.keys()].sort());
+    const storedPictures = readdirSync(pictures).filter((picture) => picture.startsWith(number));
+    expect(storedPictures.sort()).toEqual([...figures.keys()].sort());
     for (const [picture, svg] of figures)
       expect(readFileSync(new URL(picture, pictures), 'utf8') === svg, picture).toBe(true);
   },
@@ -71,13 +71,13 @@ test.each(lessonNames())(
 
 describeLessons(lessonNames(), (open) => {
   test.each(lessonNames())('%s runs all its cells, on wide and narrow screens', async (name) => {
-    for (const look of [
+    for (const pageOptions of [
       { width: 1280, colorScheme: 'light' },
       { width: 400, colorScheme: 'dark' },
     ] as const) {
-      const { page, close } = await open(name, look);
-      const excess = 'document.documentElement.scrollWidth - window.innerWidth';
-      expect(await page.evaluate(excess), `${look.width} px`).toBeLessThanOrEqual(0);
+      const { page, close } = await open(name, pageOptions);
+      const overflowWidth = 'document.documentElement.scrollWidth - window.innerWidth';
+      expect(await page.evaluate(overflowWidth), `${pageOptions.width} px`).toBeLessThanOrEqual(0);
       await close();
     }
   });

@@ -15,14 +15,14 @@ const votes = fc.record({
 
 test('Multi-Paxos: the last vote in each slot, as if the server had never stopped', () => {
   fc.assert(
-    fc.property(fc.array(votes, { maxLength: 8 }), (cast) => {
-      const records = cast.map(({ ballot, slots, command }): SlotRecord => {
+    fc.property(fc.array(votes, { maxLength: 8 }), (castVotes) => {
+      const records = castVotes.map(({ ballot, slots, command }): SlotRecord => {
         const entries = slots.map((slot) => ({ slot, command }));
         return { record: 'votes', ballot, entries };
       });
       const alive = records.reduce<ReturnType<typeof withVotes>>(
-        (sofar, item) =>
-          item.record === 'votes' ? withVotes(sofar, item.ballot, item.entries) : sofar,
+        (accumulated, item) =>
+          item.record === 'votes' ? withVotes(accumulated, item.ballot, item.entries) : accumulated,
         [],
       );
       expect(recoveredServer(records).votes).toEqual(alive);

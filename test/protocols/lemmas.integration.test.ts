@@ -24,8 +24,8 @@ test.for(withLemmas)('%s is fuzzed with its lemmas', (name) => {
   const system = builtInSystem(name) as AnySystem;
   const drawConfiguration = configurationDrawer(system, {});
   const random = seedrandom.alea(name);
-  const drawn = Array.from({ length: 12 }, () => drawConfiguration(random).instance.parameters);
-  expect(drawn.map(({ lemmas }) => lemmas)).toContain(true);
+  const sampled = Array.from({ length: 12 }, () => drawConfiguration(random).instance.parameters);
+  expect(sampled.map(({ lemmas }) => lemmas)).toContain(true);
 });
 
 test.for(withLemmas)('no scenario of %s that satisfies the properties violates a lemma', (name) => {

@@ -29,15 +29,15 @@ export function swarmRunOfStore(system: AnySystem, seed: number): Run {
   const profile = swarm(system, seed, { parameters });
   const requested = (horizonMs: number, faults = profile.faults): Run =>
     run(system, { seed, parameters, ...profile, faults, horizonMs, workload: storeWorkload });
-  const inTime = requested(profile.horizonMs);
-  if (inTime.outcome !== 'stuck') return inTime;
+  const firstRun = requested(profile.horizonMs);
+  if (firstRun.outcome !== 'stuck') return firstRun;
   // Give more time to a run that is merely slow, because of a slow disk or many elections.
-  const late = requested(profile.horizonMs + 60_000);
-  const isSafe = late.properties.every(({ verdict }) => verdict === 'holds');
-  if (late.outcome !== 'stuck' || !isSafe) return late;
+  const finalRun = requested(profile.horizonMs + 60_000);
+  const isSafe = finalRun.properties.every(({ verdict }) => verdict === 'holds');
+  if (finalRun.outcome !== 'stuck' || !isSafe) return finalRun;
   // A disk that stays slower than election timeouts breaks Raft's timing requirement (5.6): terms outrun votes.
-  const quick = profile.faults.filter(({ fault }) => fault !== 'slow-disk');
-  return requested(profile.horizonMs + 60_000, quick);
+  const withoutSlowDisks = profile.faults.filter(({ fault }) => fault !== 'slow-disk');
+  return requested(profile.horizonMs + 60_000, withoutSlowDisks);
 }
 
 /** Returns the commands that a server has applied, given its context. */
@@ -53,7 +53,7 @@ export function lostWrites(result: Run, appliedBy: AppliedBy): readonly string[]
     .filter((log) => log.length === longest)
     .map((log) => writesIn(log as never));
   return acknowledgedWrites(result.end.history).filter(
-    (write) => complete.length === 0 || complete.some((held) => !held.has(write)),
+    (write) => complete.length === 0 || complete.some((writeSet) => !writeSet.has(write)),
   );
 }
 

@@ -15,7 +15,7 @@ import {
 import { kvMultiPaxos, kvRaft, multiPaxos, raft } from '../../src/protocols/index.ts';
 
 type Links = readonly (readonly [string, string])[];
-const bothWays = (...pairs: Links): Links =>
+const bidirectional = (...pairs: Links): Links =>
   pairs.flatMap(
     ([a, b]): Links => [
       [a, b],
@@ -28,7 +28,7 @@ const down = (...nodes: readonly string[]): readonly Fault[] =>
   nodes.map((node) => ({ fault: 'crash', node, atMs: 390 }));
 
 /** A variant that never responds to clients, so reporting it as blocked would hide a bug. */
-function mute(system: AnySystem): AnySystem {
+function unresponsive(system: AnySystem): AnySystem {
   const names = system.name.includes('raft')
     ? ['answerClient', 'answerAgain', 'answerReads', 'redirect']
     : ['replyToClient', 'replyAgain', 'redirect'];
@@ -67,22 +67,22 @@ const outcomeOf = (
 describe.each(systems)('$system.name', ({ system, parameters }) => {
   test.each([
     ['reaches everybody', []],
-    ['reaches the leader and not a follower', [cut(bothWays(['c1', 's3']))]],
+    ['reaches the leader and not a follower', [cut(bidirectional(['c1', 's3']))]],
     ['reaches the leader, and one server is down', down('s3')],
-    ['reaches the leader, which alone reaches both others', [cut(bothWays(['s2', 's3']))]],
+    ['reaches the leader, which alone reaches both others', [cut(bidirectional(['s2', 's3']))]],
   ] as const)('a client that %s gets a response, and is stuck without one', (_, faults) => {
     expect(outcomeOf(system, parameters, faults)).toEqual(['recovered', undefined]);
-    expect(outcomeOf(mute(system), parameters, faults)[0]).toBe('stuck');
+    expect(outcomeOf(unresponsive(system), parameters, faults)[0]).toBe('stuck');
   });
 
   test.each([
-    ['reaches nobody', [cut(bothWays(['c1', 's1'], ['c1', 's2'], ['c1', 's3']))]],
-    ['reaches only followers', [cut(bothWays(['c1', 's1']))]],
+    ['reaches nobody', [cut(bidirectional(['c1', 's1'], ['c1', 's2'], ['c1', 's3']))]],
+    ['reaches only followers', [cut(bidirectional(['c1', 's1']))]],
     ['hears the leader, which does not hear it', [cut([['c1', 's1']])]],
     ['reaches a leader without a majority', down('s2', 's3')],
     [
       'reaches only a leader that hears nobody',
-      [cut(bothWays(['s1', 's2'], ['s1', 's3'], ['c1', 's2'], ['c1', 's3']))],
+      [cut(bidirectional(['s1', 's2'], ['s1', 's3'], ['c1', 's2'], ['c1', 's3']))],
     ],
   ] as const)('a client that %s waits for a reason', (_, faults) => {
     const [outcome, reason] = outcomeOf(system, parameters, faults);
@@ -90,18 +90,21 @@ describe.each(systems)('$system.name', ({ system, parameters }) => {
   });
 
   test('a server that lags behind and does not reach the leader waits for a reason', () => {
-    const deaf = cut(bothWays(['s1', 's3']));
-    const stays = system.name.includes('paxos') ? { ballots: 1 } : {};
-    expect(outcomeOf(system, { ...parameters, ...stays }, [deaf])[0]).toBe('blocked');
+    const cutLink = cut(bidirectional(['s1', 's3']));
+    const keepsLeader = system.name.includes('paxos') ? { ballots: 1 } : {};
+    expect(outcomeOf(system, { ...parameters, ...keepsLeader }, [cutLink])[0]).toBe('blocked');
   });
 });
 
 describe('a leader with flexible quorums', () => {
-  const four = { servers: 4, phase1Quorum: 3, phase2Quorum: 2, firstLeader: true };
+  const fourServers = { servers: 4, phase1Quorum: 3, phase2Quorum: 2, firstLeader: true };
   test('needs only those of phase 2', () => {
     const faults = down('s3', 's4');
-    expect(outcomeOf(multiPaxos as AnySystem, four, faults)).toEqual(['recovered', undefined]);
-    expect(outcomeOf(mute(multiPaxos as AnySystem), four, faults)[0]).toBe('stuck');
+    expect(outcomeOf(multiPaxos as AnySystem, fourServers, faults)).toEqual([
+      'recovered',
+      undefined,
+    ]);
+    expect(outcomeOf(unresponsive(multiPaxos as AnySystem), fourServers, faults)[0]).toBe('stuck');
   });
 });
 
@@ -109,41 +112,46 @@ test('a server without a ballot left is no excuse for a client that can reach a 
   // s2 is cut off, suspects s1, and has no ballot of its own.
   const faults: readonly Fault[] = [{ fault: 'partition', groups: [['s2']], atMs: 300 }];
   const parameters = { firstLeader: true, ballots: 1 };
-  expect(outcomeOf(mute(multiPaxos as AnySystem), parameters, faults)[0]).toBe('stuck');
+  expect(outcomeOf(unresponsive(multiPaxos as AnySystem), parameters, faults)[0]).toBe('stuck');
 });
 
 describe('Raft in detail', () => {
   const many = ' s1,s2,s3'.repeat(10);
   const star: readonly Fault[] = [
-    { fault: 'partition', links: bothWays(['s2', 's3']), atMs: 0 },
+    { fault: 'partition', links: bidirectional(['s2', 's3']), atMs: 0 },
     { fault: 'crash', node: 's4', atMs: 0 },
     { fault: 'crash', node: 's5', atMs: 0 },
   ];
-  const bare = { servers: 5, clients: 0, commands: 0 };
+  const noClients = { servers: 5, clients: 0, commands: 0 };
 
   test('a server that alone reaches a majority is elected if none of their logs is ahead of its own', () => {
-    const requested = (logs: string) => outcomeOf(raft as AnySystem, { ...bare, logs }, star)[0];
+    const requested = (logs: string) =>
+      outcomeOf(raft as AnySystem, { ...noClients, logs }, star)[0];
     expect([requested('1 1 1 - -'), requested('- 1 1 - -')]).toEqual(['recovered', 'blocked']);
   });
 
   test('a server that deposes every leader is a reason for blocking, unless PreVote and CheckQuorum are on', () => {
     const { faults } = raft.scenarios?.['partial-links'] ?? {};
     const requested = (rules: object) =>
-      outcomeOf(mute(raft as AnySystem), { servers: 5, ...rules }, (faults ?? []) as Fault[]);
+      outcomeOf(
+        unresponsive(raft as AnySystem),
+        { servers: 5, ...rules },
+        (faults ?? []) as Fault[],
+      );
     expect(requested({})[1]).toMatch(/forces out leaders by ever higher terms$/);
     for (const rules of [{ preVote: true }, { checkQuorum: true }])
       expect(requested(rules)[0]).toBe('stuck');
   });
 
   test('a leader that receives nothing still suppresses elections, unless CheckQuorum is on', () => {
-    const deaf = [
+    const cutLink = [
       cut([
         ['s2', 's1'],
         ['s3', 's1'],
       ]),
     ];
     const requested = (checkQuorum: boolean) =>
-      outcomeOf(raft as AnySystem, { checkQuorum, standing: `s1${many}`, clients: 1 }, deaf)[1];
+      outcomeOf(raft as AnySystem, { checkQuorum, standing: `s1${many}`, clients: 1 }, cutLink)[1];
     expect(requested(false)).toBe('no server that could be elected reaches a majority');
     expect(requested(true)).toBe('s1 reaches no leader of a majority');
   });

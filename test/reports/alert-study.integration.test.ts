@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { htmlOf } from '../../src/reports/page/html.ts';
 import { alertStudy } from '../../src/studies/alerts/alert-study.ts';
-import { defaultRules } from '../../src/studies/alerts/usual-rules.ts';
+import { defaultRules } from '../../src/studies/alerts/default-rules.ts';
 
 it('uses the rules of the docs', () => {
   const path = new URL('../../docs/examples/rules.yml', import.meta.url);

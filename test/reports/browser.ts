@@ -11,12 +11,12 @@ import { hasTool } from '../prerequisites.ts';
 
 export const hasBrowser = hasTool('chromium');
 
-export type Sight = readonly [scheme: 'light' | 'dark', width: number];
+export type Viewport = readonly [scheme: 'light' | 'dark', width: number];
 
 /** Opens the page at each size and colour scheme, expects no problem, and returns the number of drawings. */
-export async function drawingsSeen(
+export async function inspectPage(
   html: string,
-  sights: readonly Sight[],
+  viewports: readonly Viewport[],
 ): Promise<readonly number[]> {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-page-'));
   const file = join(folder, 'page.html');
@@ -24,7 +24,7 @@ export async function drawingsSeen(
   const chrome = await launchBrowser();
   try {
     const drawings: number[] = [];
-    for (const sight of sights) drawings.push(await lookAt(chrome, file, sight));
+    for (const viewport of viewports) drawings.push(await inspectAt(chrome, file, viewport));
     return drawings;
   } finally {
     await chrome.close();
@@ -32,14 +32,18 @@ export async function drawingsSeen(
   }
 }
 
-async function lookAt(chrome: Browser, file: string, [scheme, width]: Sight): Promise<number> {
-  const complaints: string[] = [];
-  const page = await newPage(chrome, complaints, {
+async function inspectAt(
+  chrome: Browser,
+  file: string,
+  [scheme, width]: Viewport,
+): Promise<number> {
+  const problems: string[] = [];
+  const page = await newPage(chrome, problems, {
     colorScheme: scheme,
     viewport: { width, height: 900 },
   });
   const requests: string[] = [];
-  page.on('console', (message) => complaints.push(message.text()));
+  page.on('console', (message) => problems.push(message.text()));
   page.on('request', (request) => requests.push(request.url()));
   const url = pathToFileURL(file).href;
   await page.goto(url);
@@ -51,22 +55,25 @@ async function lookAt(chrome: Browser, file: string, [scheme, width]: Sight): Pr
       ...[...document.querySelectorAll('svg text')].map((text) => getComputedStyle(text).fill)])],
     drawings: document.querySelectorAll('svg').length,
   })`)) as { scroll: number; paper: string; inks: string[]; drawings: number };
-  const how = `${scheme}, ${width} px`;
-  expect(complaints, how).toEqual([]);
-  expect(requests, how).toEqual([url]);
-  expect(observed.scroll, how).toBeLessThanOrEqual(width);
-  if (observed.drawings > 0) expect(observed.inks.length, how).toBeGreaterThan(1);
-  for (const ink of observed.inks)
-    expect(contrast(ink, observed.paper), `${ink} on ${observed.paper}`).toBeGreaterThan(4.5);
-  expect(luminance(observed.paper) > 0.5, how).toBe(scheme === 'light');
+  const label = `${scheme}, ${width} px`;
+  expect(problems, label).toEqual([]);
+  expect(requests, label).toEqual([url]);
+  expect(observed.scroll, label).toBeLessThanOrEqual(width);
+  if (observed.drawings > 0) expect(observed.inks.length, label).toBeGreaterThan(1);
+  for (const textColour of observed.inks)
+    expect(
+      contrast(textColour, observed.paper),
+      `${textColour} on ${observed.paper}`,
+    ).toBeGreaterThan(4.5);
+  expect(luminance(observed.paper) > 0.5, label).toBe(scheme === 'light');
   return observed.drawings;
 }
 
 /** Relative luminance and contrast as WCAG 2.2 defines them. */
 function luminance(rgb: string): number {
   const [red = 0, green = 0, blue = 0] = (rgb.match(/[\d.]+/g) ?? []).map((part) => {
-    const share = Number(part) / 255;
-    return share <= 0.04045 ? share / 12.92 : ((share + 0.055) / 1.055) ** 2.4;
+    const channel = Number(part) / 255;
+    return channel <= 0.04045 ? channel / 12.92 : ((channel + 0.055) / 1.055) ** 2.4;
   });
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }

@@ -44,8 +44,8 @@ describe('a chart', () => {
   it('has no fixed colour, so that one picture serves light and dark', async () => {
     for (const spec of [costChart(cost), doubtChart(doubt)]) {
       const svg = await chartSvg(spec, 'chart');
-      const drawn = svg.slice(svg.indexOf('</style>'));
-      const colours = [...drawn.matchAll(/(?:fill|stroke)="([^"]*)"/g)].map(([, value]) => value);
+      const body = svg.slice(svg.indexOf('</style>'));
+      const colours = [...body.matchAll(/(?:fill|stroke)="([^"]*)"/g)].map(([, value]) => value);
       for (const value of new Set(colours))
         expect(value).toMatch(/^(?:var\(--cp-\w+\)|none|transparent)$/);
       expect(svg).toContain('prefers-color-scheme:dark');

@@ -41,7 +41,8 @@ describe('the last sentences of a counterexample', () => {
   it('compare the states before and after the last step', () => {
     const claim = transition<View>(
       'stays',
-      (old, now) => now.isUp('p1') && (!old.isUp('coordinator') || now.isUp('coordinator')),
+      (previous, now) =>
+        now.isUp('p1') && (!previous.isUp('coordinator') || now.isUp('coordinator')),
     );
     expect(contradictionSentence(claim, end, before)).toBe(
       'Before the last step coordinator is up; after it coordinator is down.',

@@ -87,7 +87,7 @@ test('no text changes the structure of either page', () => {
       details(text, [rowsTable([text], [[text]])]),
     );
   const tagsOf = (document: Document) => htmlOf(document).match(/<\/?\w+/g);
-  const signsOf = (document: Document) =>
+  const markupOf = (document: Document) =>
     markdownFiles('a', document)[0]
       ?.text.replace(/\\./g, '')
       .replace(/[^\n|*[\]`<]/g, '');
@@ -95,7 +95,7 @@ test('no text changes the structure of either page', () => {
   fc.assert(
     fc.property(fc.string({ unit: sign, minLength: 1 }), (text) => {
       expect(tagsOf(withText(text))).toEqual(tagsOf(withText('x')));
-      expect(signsOf(withText(text))).toBe(signsOf(withText('x')));
+      expect(markupOf(withText(text))).toBe(markupOf(withText('x')));
     }),
     { seed: 1 },
   );

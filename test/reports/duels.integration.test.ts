@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest';
 import { binomialRange } from '../../src/statistics/order-statistics.ts';
 import { compare, pagesOf } from '../../src/studies/index.ts';
 import { duelCells, isAllowed, measureDuel } from '../../src/studies/paxos/duel-measures.ts';
-import { endlessProbability, referenceDuel } from '../../src/studies/paxos/duel-reference.ts';
-import { type Duel, duelEnding, watchedMs } from '../../src/studies/paxos/duels.ts';
+import { livelockProbability, referenceDuel } from '../../src/studies/paxos/duel-reference.ts';
+import { type Duel, duelHorizonMs, simulateDuel } from '../../src/studies/paxos/duels.ts';
 import { costCases, costSizes, scriptPoints } from '../../src/studies/paxos/paxos-costs.ts';
 import { evaluate } from '../calibration/formula.ts';
 import oracle from '../calibration/paxos-costs.json' with { type: 'json' };
@@ -16,10 +16,10 @@ const runs = 30;
 
 describe('two proposers', () => {
   test('stay undecided as often as the closed form predicts, at 99.9 % confidence', () => {
-    expect(endlessProbability(0)).toBeCloseTo(0.45, 12);
-    expect(endlessProbability(5)).toBeCloseTo(0.375, 12);
+    expect(livelockProbability(0)).toBeCloseTo(0.45, 12);
+    expect(livelockProbability(5)).toBeCloseTo(0.375, 12);
     // A proposer that backs off for longer than its rival needs never pre-empts it.
-    expect(endlessProbability(30)).toBe(0);
+    expect(livelockProbability(30)).toBe(0);
     for (const backOff of ['none', 'fixed'] as const) {
       const row = measureDuel({ proposers: 2, backOff }, runs, 20 * runs, 1);
       expect(duelCells([row]).filter(({ isEqual }) => !isEqual)).toEqual([]);
@@ -36,7 +36,7 @@ describe('two proposers', () => {
       const endless = Array.from({ length: 4000 }, (_, i) => referenceDuel(duel, `m/${i}`)).filter(
         ({ decidedMs }) => decidedMs === undefined,
       ).length;
-      const { low, high } = binomialRange(4000, endlessProbability(ms), 0.999);
+      const { low, high } = binomialRange(4000, livelockProbability(ms), 0.999);
       expect(endless).toBeGreaterThanOrEqual(low);
       expect(endless).toBeLessThanOrEqual(high);
     }
@@ -44,7 +44,7 @@ describe('two proposers', () => {
 
   test('decide by the second round, or never', () => {
     for (let i = 1; i <= 30; i++) {
-      const { decidedMs = 0 } = duelEnding({ proposers: 2, acceptors: 3, backOff: 'none' }, i);
+      const { decidedMs = 0 } = simulateDuel({ proposers: 2, acceptors: 3, backOff: 'none' }, i);
       expect(decidedMs).toBeLessThan(200);
     }
   });
@@ -72,7 +72,7 @@ describe('with random backoff', () => {
       expect(claimed.every(isAllowed), JSON.stringify(other)).toBe(false);
     }
     expect(row.undecided.at(-1)?.found.count).toBe(0);
-    expect(watchedMs).toBe(row.undecided.at(-1)?.afterMs);
+    expect(duelHorizonMs).toBe(row.undecided.at(-1)?.afterMs);
   });
 });
 
@@ -91,11 +91,11 @@ test('the formulas on the page are those of the papers, and its rounds those of 
       | undefined;
     for (const n of costSizes) {
       const variables = { n, F: Math.floor((n - 1) / 2) };
-      const { messages: actual, forced: oursForced } = costCases[
+      const { messages: actual, forced: actualForced } = costCases[
         index
       ] as (typeof costCases)[number];
       expect(actual(n)).toBe(evaluate(String(found?.[messages]), variables));
-      expect(oursForced(n)).toBe(evaluate(String(found?.[forced]), variables));
+      expect(actualForced(n)).toBe(evaluate(String(found?.[forced]), variables));
     }
   }
   for (const { n, k, prepareMessages } of oracle.duellingProposers.rows) {

@@ -4,7 +4,7 @@ import { htmlOf } from '../../src/reports/page/html.ts';
 import { compare, pagesOf } from '../../src/studies/index.ts';
 import { electionFigures } from '../../src/studies/raft/election-figures.ts';
 
-const made = (runs: number) =>
+const buildPage = (runs: number) =>
   electionFigures({
     quick: true,
     seed: 1,
@@ -12,10 +12,10 @@ const made = (runs: number) =>
     progress: (subject) => progressMessages.push(subject),
   });
 const progressMessages: string[] = [];
-let page: Awaited<ReturnType<typeof made>>;
+let page: Awaited<ReturnType<typeof buildPage>>;
 
 beforeAll(async () => {
-  page = await made(5);
+  page = await buildPage(5);
 });
 
 describe('the page of elections', () => {
@@ -48,7 +48,7 @@ describe('the page of elections', () => {
 
   test('is reproducible byte for byte', async () => {
     expect(progressMessages.at(-1)).toBe('pictures and page');
-    expect(htmlOf((await made(5)).document)).toBe(htmlOf(page.document));
+    expect(htmlOf((await buildPage(5)).document)).toBe(htmlOf(page.document));
   });
 });
 

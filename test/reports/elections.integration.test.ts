@@ -137,9 +137,9 @@ describe.skipIf(!isFull)('election times over a wide area', () => {
   test('with one server down differ significantly from those with all up', () => {
     const [all, oneDown] = wideArea as readonly [(typeof wideArea)[0], (typeof wideArea)[0]];
     const { rows } = measureWideArea({ ...oneDown, published: all.published }, 600, 1);
-    const outside = rows.filter(({ mayBeWithin }) => !mayBeWithin).map(({ name }) => name);
-    expect(outside).toContain('mean');
-    expect(outside).toContain('p90');
+    const outOfRange = rows.filter(({ mayBeWithin }) => !mayBeWithin).map(({ name }) => name);
+    expect(outOfRange).toContain('mean');
+    expect(outOfRange).toContain('p90');
   });
 
   test('end with the same leader as a run that lasts 16 more heartbeats, as the model’s author requires', () => {
@@ -169,9 +169,11 @@ describe('figure 16', () => {
 
   test('a time outside its tolerance is not called equal, however few the runs', () => {
     const rows = measured.flatMap((item) => item.rows);
-    const outside = rows.filter((row) => Math.abs(row.foundMs - row.publishedMs) > row.toleranceMs);
-    expect(outside.length).toBeGreaterThan(0);
-    expect(rows.filter(({ isWithin }) => !isWithin)).toEqual(outside);
+    const outOfRange = rows.filter(
+      (row) => Math.abs(row.foundMs - row.publishedMs) > row.toleranceMs,
+    );
+    expect(outOfRange.length).toBeGreaterThan(0);
+    expect(rows.filter(({ isWithin }) => !isWithin)).toEqual(outOfRange);
   });
 
   test('the order of the rows and the shortest times are the published ones', () => {

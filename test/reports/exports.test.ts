@@ -5,13 +5,13 @@ import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { mermaid, shiviz, shivizExpression } from '../../src/studies/index.ts';
 import { expectPinned } from './golden.ts';
 
-const shown = (scenario: string): Run =>
+const tracedRun = (scenario: string): Run =>
   run(twoPhaseCommit, { seed: 1, scenario, parameters: { participants: 2 }, trace: true });
 const scenarios = Object.keys(twoPhaseCommit.scenarios ?? {});
 
 describe('a log for ShiViz', () => {
   test.each(scenarios)('of %s is read whole by its expression, with the clocks', (scenario) => {
-    const result = shown(scenario);
+    const result = tracedRun(scenario);
     const log = shiviz(result);
     const read = [...log.matchAll(new RegExp(shivizExpression, 'g'))];
     expect(read.map(([full]) => `${full}\n`).join('')).toBe(log);
@@ -22,12 +22,15 @@ describe('a log for ShiViz', () => {
   });
 
   test('is that of the replayed file too', () => {
-    const result = shown('one-informed-cooperative');
+    const result = tracedRun('one-informed-cooperative');
     expect(shiviz(replay(twoPhaseCommit, runFileOf(result)))).toBe(shiviz(result));
   });
 
   test('matches its pinned text', () => {
-    expectPinned(shiviz(shown('coordinator-crash-and-return')), 'test/golden/exports/shiviz.txt');
+    expectPinned(
+      shiviz(tracedRun('coordinator-crash-and-return')),
+      'test/golden/exports/shiviz.txt',
+    );
   });
 });
 
@@ -40,34 +43,36 @@ const statements = [
 
 describe('a Mermaid sequence diagram', () => {
   test.each(scenarios)('of %s has nothing but statements of the grammar', (scenario) => {
-    const [first, ...lines] = mermaid(shown(scenario), { decisions: 500 }).trimEnd().split('\n');
+    const [first, ...lines] = mermaid(tracedRun(scenario), { decisions: 500 })
+      .trimEnd()
+      .split('\n');
     expect(first).toBe('sequenceDiagram');
     for (const line of lines)
       expect(
-        statements.some((form) => form.test(line.trim())),
+        statements.some((pattern) => pattern.test(line.trim())),
         line,
       ).toBe(true);
   });
 
   test('has an arrow for each delivery and a cross for each loss, and notes for forces and crashes', () => {
-    const result = shown('lost-messages');
+    const result = tracedRun('lost-messages');
     const text = mermaid(result, { decisions: 10_000 });
-    const count = (form: RegExp): number => [...text.matchAll(form)].length;
+    const count = (pattern: RegExp): number => [...text.matchAll(pattern)].length;
     const { messages, writes } = result.metrics;
     expect(count(/->>/g)).toBe(messages.delivered);
     expect(count(/-x/g)).toBe(messages.dropped);
     expect(messages.dropped).toBeGreaterThan(0);
     expect(count(/\bforces /g)).toBe(writes.forced);
-    expect(mermaid(shown('coordinator-crash'))).toContain('crashes');
+    expect(mermaid(tracedRun('coordinator-crash'))).toContain('crashes');
   });
 
   test('says what it leaves out', () => {
-    const text = mermaid(shown('coordinator-crash'), { decisions: 10 });
+    const text = mermaid(tracedRun('coordinator-crash'), { decisions: 10 });
     expect(text).toMatch(/Note over n1,n3: \d+ more decisions, until \d+ ms, are omitted here\n/);
   });
 
   test('escapes text that Mermaid would read as syntax', () => {
-    const result = shown('fault-free');
+    const result = tracedRun('fault-free');
     const odd = { type: 'A;B#<i>\n' };
     const trace = result.trace.map((entry) =>
       entry.decision.type === 'deliver'
@@ -78,7 +83,10 @@ describe('a Mermaid sequence diagram', () => {
   });
 
   test('matches its pinned text', () => {
-    expectPinned(mermaid(shown('coordinator-crash-and-return')), 'test/golden/exports/mermaid.mmd');
+    expectPinned(
+      mermaid(tracedRun('coordinator-crash-and-return')),
+      'test/golden/exports/mermaid.mmd',
+    );
   });
 });
 

@@ -7,9 +7,9 @@ import {
   resilienceParts,
 } from '../../src/studies/resilience/resilience-figures.ts';
 import type { Study } from '../../src/studies/study.ts';
-import { drawingsSeen, hasBrowser, type Sight } from './browser.ts';
+import { hasBrowser, inspectPage, type Viewport } from './browser.ts';
 
-const few = {
+const smallSizes = {
   trials: { 2: 2, 3: 1, 4: 1, 10: 1 },
   modelRuns: 1,
   overload: { scale: 300, seconds: 80 },
@@ -23,16 +23,16 @@ const options = (name: string) =>
     seed: 1,
     progress: (subject: string) => progressMessages[name]?.push(subject),
   }) as const;
-const made = {
+const builders = {
   paxos: () => duelFigures({ ...options('paxos'), runs: 2 }),
-  resilience: () => resilienceFigures({ ...options('resilience'), sizes: few }),
+  resilience: () => resilienceFigures({ ...options('resilience'), sizes: smallSizes }),
 };
 const pages: Record<string, Study<unknown> & { readonly html: string }> = {};
 const withHtml = (study: Study<unknown>) => ({ ...study, html: htmlOf(study.document) });
 
 beforeAll(async () => {
-  pages.paxos = withHtml(await made.paxos());
-  pages.resilience = withHtml(await made.resilience());
+  pages.paxos = withHtml(await builders.paxos());
+  pages.resilience = withHtml(await builders.resilience());
 }, 300_000);
 
 describe.each([
@@ -61,15 +61,15 @@ describe.each([
   });
 
   test.runIf(hasBrowser)('can be read in light and dark, wide and narrow', async () => {
-    const sights: readonly Sight[] = [
+    const viewports: readonly Viewport[] = [
       ['light', 1400],
       ['dark', 390],
     ];
-    const observed = await drawingsSeen(pages[name]?.html ?? '', sights);
-    expect(observed).toEqual(sights.map(() => drawings));
+    const observed = await inspectPage(pages[name]?.html ?? '', viewports);
+    expect(observed).toEqual(viewports.map(() => drawings));
   });
 });
 
 test('a page is reproducible byte for byte', async () => {
-  expect(withHtml(await made.resilience()).html).toBe(pages.resilience?.html);
+  expect(withHtml(await builders.resilience()).html).toBe(pages.resilience?.html);
 });

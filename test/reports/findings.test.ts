@@ -14,25 +14,27 @@ import { contrast } from '../../src/studies/front/finding.ts';
 import { retryFinding, stormFinding } from '../../src/studies/front/study-findings.ts';
 import { baselineOf, type IncidentRow } from '../../src/studies/incidents/incident-data.ts';
 
-const about = (mean: number, half: number): Estimate => ({
+const estimateOf = (mean: number, halfWidth: number): Estimate => ({
   n: 5,
   mean,
-  low: mean - half,
-  high: mean + half,
-  min: mean - half,
-  max: mean + half,
+  low: mean - halfWidth,
+  high: mean + halfWidth,
+  min: mean - halfWidth,
+  max: mean + halfWidth,
 });
 
 describe('a contrast', () => {
   const arm = (configuration: Record<string, number>, mean: number) => ({
     configuration,
-    interval: about(mean, 1),
+    interval: estimateOf(mean, 1),
   });
 
   test('has the sign of a significant difference, and does not exist otherwise', () => {
     const signAt = (mean: number) => contrast('a', arm({ a: 1 }, 10), arm({ a: 2 }, mean))?.sign;
     expect([13, 11, 9, 7].map(signAt)).toEqual(['more', undefined, undefined, 'less']);
-    expect(contrast('a', arm({ a: 1 }, 10), arm({ a: 2 }, 11), about(1, 0.1))?.sign).toBe('more');
+    expect(contrast('a', arm({ a: 1 }, 10), arm({ a: 2 }, 11), estimateOf(1, 0.1))?.sign).toBe(
+      'more',
+    );
   });
 
   test('does not exist for a single run', () => {
@@ -56,7 +58,7 @@ describe('the effect of a policy', () => {
       scenario,
       policy,
       baseline: baselineOf(policy),
-      full: about(full, 0.01),
+      full: estimateOf(full, 0.01),
       effect,
     }) as IncidentRow;
   const dataOf = (...incidents: IncidentRow[]) =>
@@ -69,7 +71,7 @@ describe('the effect of a policy', () => {
   });
 
   test('does not include that of the timeout', () => {
-    const retries = row('retry,timeout', 0.23, about(-0.12, 0.02));
+    const retries = row('retry,timeout', 0.23, estimateOf(-0.12, 0.02));
     expect(retryFinding(dataOf(...others, retries))).toMatchObject({
       title: 'Retries lowered availability',
       says: expect.stringContaining('lowered availability from 35 % to 23 %'),
@@ -80,7 +82,7 @@ describe('the effect of a policy', () => {
   });
 
   test('is no finding if it is not significant', () => {
-    const retries = row('retry,timeout', 0.23, about(-0.12, 0.2));
+    const retries = row('retry,timeout', 0.23, estimateOf(-0.12, 0.2));
     expect(retryFinding(dataOf(...others, retries))).toBeUndefined();
     const storm = (served: number, effect: Estimate) =>
       stormFinding(
@@ -90,9 +92,9 @@ describe('the effect of a policy', () => {
           row('breaker,timeout', 0.5, effect, 'retry-storm'),
         ),
       );
-    expect(storm(0.4, about(0.2, 0.1))?.says).toContain('breaker raised it from 30 % to 50 %');
-    expect(storm(0.4, about(0.2, 0.3))?.says).not.toContain('breaker');
-    expect(storm(0.9, about(0.2, 0.1))).toBeUndefined();
+    expect(storm(0.4, estimateOf(0.2, 0.1))?.says).toContain('breaker raised it from 30 % to 50 %');
+    expect(storm(0.4, estimateOf(0.2, 0.3))?.says).not.toContain('breaker');
+    expect(storm(0.9, estimateOf(0.2, 0.1))).toBeUndefined();
   });
 });
 

@@ -5,7 +5,7 @@ import type { ComparisonData } from '../../src/studies/index.ts';
 
 type Data = Required<ComparisonData>;
 
-export function only<T>(
+export function onlyRow<T>(
   rows: readonly T[] | undefined,
   requested: Partial<Record<keyof T, unknown>>,
 ): T {
@@ -17,7 +17,7 @@ export function only<T>(
 }
 
 const available = (data: Data, scenario: string, policy: string): number =>
-  100 * (only(data.incidents, { scenario, policy }).good?.mean ?? Number.NaN);
+  100 * (onlyRow(data.incidents, { scenario, policy }).good?.mean ?? Number.NaN);
 
 /** The numbers of each finding, in the order of its sentences. */
 export const headlines: Readonly<Record<string, (data: Data) => readonly (number | undefined)[]>> =
@@ -27,7 +27,7 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
       data.doubt.filter(({ staysMs }) => staysMs > 1000).length,
     ],
     partition(data) {
-      const { found } = only(data.matrix, {
+      const { found } = onlyRow(data.matrix, {
         protocol: 'Three-phase commit',
         fault: 'partitionDuringPreCommit',
       });
@@ -53,27 +53,34 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
     quorum: (data) =>
       ['Three-phase commit', 'Paxos'].map(
         (protocol) =>
-          only(data.latency.places, { protocol, nodes: 5, place: 'two continents' }).foundMs.mean,
+          onlyRow(data.latency.places, { protocol, nodes: 5, place: 'two continents' }).foundMs
+            .mean,
       ),
     outage(data) {
-      const of = (protocol: string) => only(data.latency.outages, { protocol, outage: 'crash' });
-      const raft = of('Raft');
+      const rowOf = (protocol: string) =>
+        onlyRow(data.latency.outages, { protocol, outage: 'crash' });
+      const raft = rowOf('Raft');
       return [
         1000,
         raft.electedMs?.mean,
         raft.returnsMs.mean,
-        of('Two-phase commit').returnsMs.mean,
+        rowOf('Two-phase commit').returnsMs.mean,
       ];
     },
     locks(data) {
-      const of = (coordination: string) => only(data.orders.rows, { coordination }).perOrder;
-      return [of('2pc').rowLockMs.mean, of('saga').rowLockMs.mean, of('saga').inDoubtMs.mean];
+      const rowOf = (coordination: string) => onlyRow(data.orders.rows, { coordination }).perOrder;
+      return [
+        rowOf('2pc').rowLockMs.mean,
+        rowOf('saga').rowLockMs.mean,
+        rowOf('saga').inDoubtMs.mean,
+      ];
     },
     orchestrators: (data) =>
       ['central', 'raft'].map(
-        (way) =>
-          only(only(data.orchestrators.rows, { way }).happenings, { happening: 'crash' }).silenceMs
-            ?.mean,
+        (approach) =>
+          onlyRow(onlyRow(data.orchestrators.rows, { way: approach }).happenings, {
+            happening: 'crash',
+          }).silenceMs?.mean,
       ),
     retries(data) {
       const pairs = [...new Set(data.incidents.map(({ scenario }) => scenario))]
@@ -91,24 +98,33 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
       ),
     ],
     alerts(data) {
-      const of = (incident: string, alert: string) =>
-        only(only(data.alerts.incidents, { incident }).alerts, { alert });
+      const rowOf = (incident: string, alert: string) =>
+        onlyRow(onlyRow(data.alerts.incidents, { incident }).alerts, { alert });
       const minutes = (incident: string) =>
-        (of(incident, 'RequestsFail').afterMs?.mean ?? 0) / 60_000;
+        (rowOf(incident, 'RequestsFail').afterMs?.mean ?? 0) / 60_000;
       const [down, flapping] = ['dependency-down', 'dependency-flapping'];
-      const fired = (incident: string) => of(incident, 'InstanceDown').fired;
+      const fired = (incident: string) => rowOf(incident, 'InstanceDown').fired;
       return [minutes(down), minutes(flapping), fired(down), data.alerts.runs, fired(flapping)];
     },
     elections: (data) =>
       [155, 200].flatMap((max) => [
-        only(data.elections.figure16, { id: `150-${max}` }).curveMs[49],
+        onlyRow(data.elections.figure16, { id: `150-${max}` }).curveMs[49],
         150,
         max,
       ]),
     livelock(data) {
-      const of = (backOff: string) =>
-        only(only(data.duels.duels, { backOff, proposers: 2 }).undecided, { afterMs: 800 }).found;
-      return [40, 10, 800, of('none').count, of('none').of, of('random').count, of('random').of];
+      const rowOf = (backOff: string) =>
+        onlyRow(onlyRow(data.duels.duels, { backOff, proposers: 2 }).undecided, { afterMs: 800 })
+          .found;
+      return [
+        40,
+        10,
+        800,
+        rowOf('none').count,
+        rowOf('none').of,
+        rowOf('random').count,
+        rowOf('random').of,
+      ];
     },
   };
 

@@ -12,11 +12,11 @@ import {
   fsyncMs,
   measureDelay,
   measureLoss,
-  measurePlace,
+  measurePlacement,
 } from '../../src/studies/latency/measure-latency.ts';
 import { measureOutage, services } from '../../src/studies/latency/measure-outage.ts';
 
-const named = (name: string) =>
+const protocolNamed = (name: string) =>
   latencyProtocols.find((protocol) => protocol.name === name) as (typeof latencyProtocols)[0];
 
 describe('the time until the response', () => {
@@ -37,24 +37,27 @@ describe('the time until the response', () => {
 
   plain('is that of the farthest node, or of the one that completes a majority', () => {
     const roundTrips = [70, 10, 72, 15];
-    expect(responsesNeeded(named('Raft'), 5)).toBe(2);
-    expect(expectedMs(named('Raft'), roundTrips, 2)).toBe(17);
-    expect(expectedMs(named('Two-phase commit'), roundTrips, 2)).toBe(76);
+    expect(responsesNeeded(protocolNamed('Raft'), 5)).toBe(2);
+    expect(expectedMs(protocolNamed('Raft'), roundTrips, 2)).toBe(17);
+    expect(expectedMs(protocolNamed('Two-phase commit'), roundTrips, 2)).toBe(76);
     const sample = { runs: 3, seed: 1 };
-    const far = measurePlace(named('Two-phase commit'), 'two continents', 5, sample);
-    const near = measurePlace(named('Raft'), 'two continents', 5, sample);
+    const far = measurePlacement(protocolNamed('Two-phase commit'), 'two continents', 5, sample);
+    const near = measurePlacement(protocolNamed('Raft'), 'two continents', 5, sample);
     expect(far.foundMs.mean / far.expectedMs).toBeCloseTo(1, 1);
     expect(near.foundMs.mean / near.expectedMs).toBeCloseTo(1, 1);
   });
 
   plain('needs no time-out as often as the binomial distribution says', () => {
     // All four participants must respond, so all eight messages must arrive: 0.95^8.
-    expect(probabilityInTime(named('Two-phase commit'), 5, 0.05)).toBeCloseTo(0.95 ** 8, 9);
-    const { inTime, allowed } = measureLoss(named('Two-phase commit'), 0.1, { runs: 60, seed: 1 });
+    expect(probabilityInTime(protocolNamed('Two-phase commit'), 5, 0.05)).toBeCloseTo(0.95 ** 8, 9);
+    const { inTime, allowed } = measureLoss(protocolNamed('Two-phase commit'), 0.1, {
+      runs: 60,
+      seed: 1,
+    });
     expect(inTime.count).toBeGreaterThanOrEqual(allowed.low);
     expect(inTime.count).toBeLessThanOrEqual(allowed.high);
     // Negative control: a protocol that waits for a majority falls outside the range.
-    const other = measureLoss(named('Paxos'), 0.1, { runs: 60, seed: 1 });
+    const other = measureLoss(protocolNamed('Paxos'), 0.1, { runs: 60, seed: 1 });
     expect(other.inTime.count).toBeGreaterThan(allowed.high);
   });
 });
@@ -63,12 +66,12 @@ describe('while the leader is down', () => {
   plain.each([
     ['Raft', 150, 700],
     ['Two-phase commit', 1000, 1100],
-  ])('%s answers others again after %d to %d ms', (protocol, least, max) => {
+  ])('%s answers others again after %d to %d ms', (protocol, min, max) => {
     const service = services.find(
       (service) => service.protocol === protocol,
     ) as (typeof services)[0];
     const { answered, returnsMs } = measureOutage(service, 'crash', { runs: 1, seed: 1 });
-    expect(returnsMs.mean).toBeGreaterThan(least);
+    expect(returnsMs.mean).toBeGreaterThan(min);
     expect(returnsMs.mean).toBeLessThan(max);
     expect(answered.filter(({ fromMs }) => fromMs < 0).map(({ share }) => share.mean)).toEqual(
       Array(5).fill(1),

@@ -29,9 +29,9 @@ test.runIf(hasBrowser)(
     writeFileSync(file, html);
     const chrome = await launchBrowser();
     try {
-      const complaints: string[] = [];
-      const page = await newPage(chrome, complaints);
-      page.on('console', (message) => complaints.push(message.text()));
+      const problems: string[] = [];
+      const page = await newPage(chrome, problems);
+      page.on('console', (message) => problems.push(message.text()));
       await page.goto(`${pathToFileURL(file).href}#c`);
       expect(await page.textContent('#in-c')).toBe('→ c');
       expect(await page.locator('#in-a, #in-b').count()).toBe(0);
@@ -41,7 +41,7 @@ test.runIf(hasBrowser)(
       expect(await page.textContent('#in-a')).toBe('→ a');
       await page.fill('.slider input', '1');
       expect(await page.textContent('.slider .frame')).toBe('frame two');
-      expect(complaints).toEqual([]);
+      expect(problems).toEqual([]);
     } finally {
       await chrome.close();
       rmSync(folder, { recursive: true });

@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Comparison, compare } from '../../src/studies/index.ts';
-import { drawingsSeen, hasBrowser } from './browser.ts';
+import { hasBrowser, inspectPage } from './browser.ts';
 
 let comparison: Comparison;
 let html: string;
@@ -20,17 +20,17 @@ describe('the comparison', () => {
   });
 
   it('shows an exhausted budget as an unmet claim, and says so on the page', async () => {
-    const poor = await compare({ systems: ['two-phase-commit'], quick: true, maxStates: 100 });
-    expect(poor.isEqual).toBe(false);
-    expect(poor.pages[0]?.html).toContain('differ from their claims');
-    expect(poor.pages[0]?.html).toContain('no data');
+    const lowBudget = await compare({ systems: ['two-phase-commit'], quick: true, maxStates: 100 });
+    expect(lowBudget.isEqual).toBe(false);
+    expect(lowBudget.pages[0]?.html).toContain('differ from their claims');
+    expect(lowBudget.pages[0]?.html).toContain('no data');
   });
 
   it('writes the same bytes each time', async () => {
     const options = { systems: ['three-phase-commit'], quick: true };
-    const [once, again] = [await compare(options), await compare(options)];
-    expect(again.pages).toEqual(once.pages);
-    expect(JSON.stringify(again.data)).toBe(JSON.stringify(once.data));
+    const [first, second] = [await compare(options), await compare(options)];
+    expect(second.pages).toEqual(first.pages);
+    expect(JSON.stringify(second.data)).toBe(JSON.stringify(first.data));
   });
 
   it('has plain data', () => {
@@ -65,8 +65,8 @@ describe('the page', () => {
 
   it('lists the properties in order, AC1 first', () => {
     const order = (comparison.data.verdicts ?? []).map(({ property }) => property.split(' ')[0]);
-    const named = ['AC1', 'AC2', 'AC3', 'AC4', 'AC5', 'durability', 'non-blocking'];
-    expect(order).toEqual(named);
+    const propertyNames = ['AC1', 'AC2', 'AC3', 'AC4', 'AC5', 'durability', 'non-blocking'];
+    expect(order).toEqual(propertyNames);
   });
 
   it.runIf(hasBrowser).each([
@@ -79,8 +79,8 @@ describe('the page', () => {
   ] as const)(
     '%s in %s at %i px: no error, no request, no sideways scrolling, text that can be read',
     async (name, scheme, width) => {
-      const shown = comparison.pages.find((page) => page.file === name);
-      const [drawings = 0] = await drawingsSeen(shown?.html ?? '', [[scheme, width]]);
+      const reportPage = comparison.pages.find((page) => page.file === name);
+      const [drawings = 0] = await inspectPage(reportPage?.html ?? '', [[scheme, width]]);
       if (name === 'index.html') expect(drawings).toBe(4);
       // Runs are drawn when they are opened; test/reports/packed.test.ts opens one.
       else expect(drawings).toBe(1);

@@ -55,12 +55,12 @@ describe('five nodes, 7 ms apart, with fsyncs of 3 ms', () => {
 
 test('loss aborts commits, and a log without group commit is limited by its disk', () => {
   const rows = rowsOf({ lossPercent: 5, fsyncMs: 10, perSecond: 300 }, 250);
-  const of = (name: string) => rows.find(({ protocol }) => protocol === name);
+  const rowOf = (name: string) => rows.find(({ protocol }) => protocol === name);
   // One of six messages is lost in 1 - 0.95^6 = 26 % of the transactions.
-  expect((of('Two-phase commit')?.failed ?? 0) / 250).toBeCloseTo(0.26, 1);
-  expect(of('Two-phase commit')?.isLoaded).toBe(false);
+  expect((rowOf('Two-phase commit')?.failed ?? 0) / 250).toBeCloseTo(0.26, 1);
+  expect(rowOf('Two-phase commit')?.isLoaded).toBe(false);
   // One fsync of 10 ms for each command: about 100 per second.
-  expect(of('Multi-Paxos')?.sustainedPerSecond).toBeGreaterThan(80);
-  expect(of('Multi-Paxos')?.sustainedPerSecond).toBeLessThan(120);
-  expect(of('Raft')).toMatchObject({ failed: 0, sustainedPerSecond: null });
+  expect(rowOf('Multi-Paxos')?.sustainedPerSecond).toBeGreaterThan(80);
+  expect(rowOf('Multi-Paxos')?.sustainedPerSecond).toBeLessThan(120);
+  expect(rowOf('Raft')).toMatchObject({ failed: 0, sustainedPerSecond: null });
 });

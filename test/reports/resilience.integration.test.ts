@@ -71,8 +71,8 @@ describe('what the page shows as published', () => {
   });
 
   test('are the rows of goodput over 300 runs, and of fan-out', () => {
-    const rows = metastable.rows.map(({ arrivalRate, resends, over300Runs: of }) => {
-      const windows = [of.before, of.from150To200, of.from500To600];
+    const rows = metastable.rows.map(({ arrivalRate, resends, over300Runs: published }) => {
+      const windows = [published.before, published.from150To200, published.from500To600];
       return { arrivalRate, resends, windows: windows.map((window) => Object.values(window)) };
     });
     const actual = metastableRows.map(({ windows, ...row }) => {
@@ -87,12 +87,14 @@ describe('what the page shows as published', () => {
 
 describe('clients that contend for a row', () => {
   test('wait by the formulas of the article, which counts failures from 1', () => {
-    const e = (n: number): number => Math.min(2000, 2 ** n * 5);
+    const backoffCapMs = (n: number): number => Math.min(2000, 2 ** n * 5);
     for (let n = 1; n <= 12; n++)
       for (const r of [0, 0.25, 1]) {
-        expect(delayAt(algorithms.exponential, n - 1, r)).toBe(e(n));
-        expect(delayAt(algorithms.equalJitter, n - 1, r)).toBe(e(n) / 2 + (r * e(n)) / 2);
-        expect(delayAt(algorithms.fullJitter, n - 1, r)).toBe(r * e(n));
+        expect(delayAt(algorithms.exponential, n - 1, r)).toBe(backoffCapMs(n));
+        expect(delayAt(algorithms.equalJitter, n - 1, r)).toBe(
+          backoffCapMs(n) / 2 + (r * backoffCapMs(n)) / 2,
+        );
+        expect(delayAt(algorithms.fullJitter, n - 1, r)).toBe(r * backoffCapMs(n));
       }
     expect(delayAt(algorithms.decorrelatedJitter, 0, 1)).toBe(15);
     expect(delayAt(algorithms.decorrelatedJitter, 7, 1, { ms: 1000, r: 1 })).toBe(2000);
@@ -127,14 +129,20 @@ describe('clients that contend for a row', () => {
 });
 
 describe('an overload that retries keep alive', () => {
-  const ofRow = ({ arrivalRate, resends }: { arrivalRate: number; resends: number }): Overload => {
+  const overloadOf = ({
+    arrivalRate,
+    resends,
+  }: {
+    arrivalRate: number;
+    resends: number;
+  }): Overload => {
     return { ...publishedSettings, arrivalRate, resends };
   };
 
   test.each(metastable.rows)(
     'the model has the published goodput: $arrivalRate calls a second, $resends resends',
     (row) => {
-      const overload = ofRow(row);
+      const overload = overloadOf(row);
       const { windows } = metastableRows.find(
         (candidate) =>
           candidate.arrivalRate === row.arrivalRate && candidate.resends === row.resends,
@@ -171,22 +179,22 @@ describe('an overload that retries keep alive', () => {
 
   test('is possible if the load is below the service rate only without retries (mu = 300: from 150 to 300)', () => {
     const at = (arrivalRate: number, resends = 1): boolean =>
-      isVulnerable(ofRow({ arrivalRate, resends }));
+      isVulnerable(overloadOf({ arrivalRate, resends }));
     expect([149, 151, 299, 301].map((rate) => at(rate))).toEqual([false, true, true, false]);
     expect(at(280, 0)).toBe(false);
   });
 
   test('needs a freeze whose backlog cannot be served within the timeout', () => {
     // The critical freeze is service rate x timeout / arrival rate = 3.2 s.
-    const tips = (freezeSeconds: number): boolean => {
+    const collapses = (freezeSeconds: number): boolean => {
       const overload = {
-        ...ofRow({ arrivalRate: 280, resends: 1 }),
+        ...overloadOf({ arrivalRate: 280, resends: 1 }),
         freezeSeconds,
         horizonSeconds: 200,
       };
       return goodput(timelyResponsesUs(overload, arrivalsUs(overload, 1)), 150, 200) < 1;
     };
-    expect([2, 2.8, 4, 8].map(tips)).toEqual([false, false, true, true]);
+    expect([2, 2.8, 4, 8].map(collapses)).toEqual([false, false, true, true]);
   });
 
   test('ends with a breaker that sees each attempt', () => {

@@ -9,7 +9,7 @@ import { expectPinned } from './golden.ts';
 import { expectWellFormed } from './well-formed.ts';
 
 const scenarios = Object.keys(twoPhaseCommit.scenarios ?? {});
-const ran = (scenario: string, participants: number) =>
+const runScenario = (scenario: string, participants: number) =>
   run(twoPhaseCommit, { seed: 2, scenario, parameters: { participants }, trace: true });
 
 interface Text {
@@ -49,7 +49,9 @@ describe('a space-time diagram', () => {
     'of %s is well-formed, and no text covers another at N = 3 to 5',
     (scenario) => {
       for (const participants of [3, 4, 5]) {
-        const svg = spaceTimeSvg(ran(scenario, participants), { title: `Scenario ${scenario}` });
+        const svg = spaceTimeSvg(runScenario(scenario, participants), {
+          title: `Scenario ${scenario}`,
+        });
         expectWellFormed(svg);
         const texts = textsOf(svg);
         expect(texts.length).toBeGreaterThan(10);
@@ -64,7 +66,7 @@ describe('a space-time diagram', () => {
   );
 
   it('names every node, every message type and every final state', () => {
-    const result = ran('coordinator-crash-and-return', 3);
+    const result = runScenario('coordinator-crash-and-return', 3);
     const svg = spaceTimeSvg(result);
     for (const { address } of result.end.all) expect(svg).toContain(`>${address}</text>`);
     for (const type of Object.keys(result.metrics.messagesByType))
@@ -74,7 +76,7 @@ describe('a space-time diagram', () => {
   });
 
   it('ends lost messages in a cross, and delivered ones in an arrowhead', () => {
-    const lost = ran('coordinator-crash', 3);
+    const lost = runScenario('coordinator-crash', 3);
     const svg = spaceTimeSvg(lost);
     // Three inquiries are drawn, the other rounds are folded.
     expect(svg.match(/class="lost"/g)).toHaveLength(3);
@@ -105,46 +107,46 @@ describe('a space-time diagram', () => {
   it('is to scale from the start, if the nodes act on their own', () => {
     const times = { latency: constant(20), forceLatency: constant(5) };
     const result = run(payment, { seed: 1, ...times, trace: true });
-    const places = [
+    const positions = [
       ...spaceTimeSvg(result).matchAll(
         / y="([\d.]+)"[^>]*class="moment"[^>]*data-when="([\d.]+) ms"/g,
       ),
     ].map(([, y, at]) => ({ y: Number(y), ms: Number(at) }));
-    const [start, sent, written, responded] = places;
-    expect(places.map(({ ms }) => ms)).toEqual([0, 20, 25, 45]);
+    const [start, sent, written, responded] = positions;
+    expect(positions.map(({ ms }) => ms)).toEqual([0, 20, 25, 45]);
     const first = (sent?.y ?? 0) - (start?.y ?? 0);
     expect(first).toBeGreaterThan(0);
     expect((responded?.y ?? 0) - (written?.y ?? 0)).toBeCloseTo(first, 0);
   });
 
   it('leaves out long quiet stretches, and says how long they are', () => {
-    const svg = spaceTimeSvg(ran('coordinator-crash', 3));
+    const svg = spaceTimeSvg(runScenario('coordinator-crash', 3));
     expect(svg).toContain('>130 ms later</text>');
   });
 
   it('draws how long a timer ran that fires, and none that is cancelled', () => {
     const timers = (scenario: string) =>
-      spaceTimeSvg(ran(scenario, 3)).match(/<polyline /g)?.length ?? 0;
+      spaceTimeSvg(runScenario(scenario, 3)).match(/<polyline /g)?.length ?? 0;
     expect(timers('coordinator-crash')).toBe(3);
     expect(timers('fault-free')).toBe(0);
   });
 
   it('embeds the text and the states of each step, for pages that step through them', () => {
-    const svg = spaceTimeSvg(ran('coordinator-crash', 2));
+    const svg = spaceTimeSvg(runScenario('coordinator-crash', 2));
     const at30 = /data-when="30 ms"[^>]*data-states="([^"]+)"><title>([^<]+)/.exec(svg);
     expect(at30?.[1]?.replaceAll('&quot;', '"')).toBe('["down","prepared","prepared"]');
     expect(at30?.[2]).toContain('crashes before it sends');
   });
 
   it('shades a partition and says who is cut off from whom', () => {
-    const svg = spaceTimeSvg(ran('partition', 3));
+    const svg = spaceTimeSvg(runScenario('partition', 3));
     expect(wordsOf(svg)).toContain('links cut: coordinator | p1, p2 and p3');
     expect(svg).toContain('var(--cp-band)');
     expect(svg).toContain('links healed');
   });
 
   it('says what it left out when a trace is too long', () => {
-    const svg = spaceTimeSvg(ran('partition', 3), { rows: 6 });
+    const svg = spaceTimeSvg(runScenario('partition', 3), { rows: 6 });
     expect(svg).toMatch(/… \d+ more moments, until \d+ ms, are left out here\./);
     expect(svg).toContain('>committed</text>');
   });
@@ -169,8 +171,10 @@ describe('a space-time diagram', () => {
       run(threePhaseCommit, { seed: 1, scenario: 'partition', trace: true }),
     );
     const texts = textsOf(svg);
-    const heads = texts.find(({ content }) => content === 'p1')?.baseline ?? 0;
-    const above = texts.filter(({ baseline }) => baseline < heads).map(({ content }) => content);
+    const headerBaseline = texts.find(({ content }) => content === 'p1')?.baseline ?? 0;
+    const above = texts
+      .filter(({ baseline }) => baseline < headerBaseline)
+      .map(({ content }) => content);
     expect(above.join(' ')).toMatch(
       /^Violated by \d+ ms: AC1 agreement \(\w+ decides \w+, \w+ decides/,
     );
@@ -208,7 +212,7 @@ describe('a space-time diagram', () => {
   });
 
   it('has neither scripts nor anything to load', () => {
-    const svg = spaceTimeSvg(ran('fault-free', 3));
+    const svg = spaceTimeSvg(runScenario('fault-free', 3));
     expect(svg).not.toMatch(/<script|href=|url\(|@import|on\w+="/);
   });
 

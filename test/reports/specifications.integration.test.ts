@@ -14,7 +14,7 @@ import {
   delayChart,
   lossChart,
   outageChart,
-  placeChart,
+  placementChart,
   throughputChart,
 } from '../../src/studies/latency/latency-charts.ts';
 import { responsesChart } from '../../src/studies/orchestrators/orchestrator-page.ts';
@@ -32,7 +32,7 @@ import { fanOutChart, hedgeChart } from '../../src/studies/resilience/tails.ts';
 import { expectPinned } from './golden.ts';
 import { expectWellFormed } from './well-formed.ts';
 
-const about = (mean: number): Estimate => ({
+const estimateOf = (mean: number): Estimate => ({
   n: 20,
   mean,
   low: 0.9 * mean,
@@ -73,14 +73,14 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
   'latency-delay': delayChart(
     protocols.map((protocol) => ({ protocol, delayMs: 10, expectedMs: 30, foundMs: 30 })),
   ),
-  'latency-place': placeChart(
+  'latency-place': placementChart(
     protocols.map((protocol) => ({
       protocol,
       place: 'two continents',
       nodes: 3,
       regions: [],
       expectedMs: 90,
-      foundMs: about(92),
+      foundMs: estimateOf(92),
     })),
     'two continents',
   ),
@@ -90,31 +90,34 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
     ),
   ),
   throughput: throughputChart(
-    protocols.map((protocol) => ({ protocol, clients: 4, loss: 0, perSecond: about(50) })),
+    protocols.map((protocol) => ({ protocol, clients: 4, loss: 0, perSecond: estimateOf(50) })),
     'clients',
   ),
   outage: outageChart(
     protocols.map((protocol) => ({
       protocol,
       outage: 'crash',
-      returnsMs: about(300),
+      returnsMs: estimateOf(300),
       electedMs: null,
       answered: [
-        { fromMs: -100, share: about(1) },
-        { fromMs: 0, share: about(0.2) },
+        { fromMs: -100, share: estimateOf(1) },
+        { fromMs: 0, share: estimateOf(0.2) },
       ],
     })),
     'crash',
   ),
   'order-locks': locksChart(
     rowsOf<RowsOf<typeof locksChart>>(
-      ['saga', '2pc'].map((coordination) => ({ coordination, perOrder: { rowLockMs: about(80) } })),
+      ['saga', '2pc'].map((coordination) => ({
+        coordination,
+        perOrder: { rowLockMs: estimateOf(80) },
+      })),
     ),
   ),
   'orchestrator-answers': responsesChart(
     rowsOf<RowsOf<typeof responsesChart>>(
-      ['central', 'raft'].map((way) => ({
-        way,
+      ['central', 'raft'].map((engine) => ({
+        way: engine,
         happenings: [{ happening: 'crash', answers: [2, 0, 1] }],
       })),
     ),
@@ -124,7 +127,7 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
       ['retry,timeout', 'breaker,timeout'].map((policy) => ({
         scenario: 'retry-storm',
         policy,
-        effect: about(0.1),
+        effect: estimateOf(0.1),
       })),
     ),
   ),
@@ -138,11 +141,11 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
     ),
     'random',
   ),
-  'duel-endings': duels.endingsChart(
-    rowsOf<RowsOf<typeof duels.endingsChart>>(
+  'duel-endings': duels.resultsChart(
+    rowsOf<RowsOf<typeof duels.resultsChart>>(
       [1, 2].map((proposers) => ({
         proposers,
-        decidedMs: { found: about(100), expected: about(100) },
+        decidedMs: { found: estimateOf(100), expected: estimateOf(100) },
       })),
     ),
     'decidedMs',
@@ -193,8 +196,8 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
       algorithm: 'fullJitter',
       clients,
       trials: 5,
-      completionMs: about(1000),
-      writeCalls: about(200),
+      completionMs: estimateOf(1000),
+      writeCalls: estimateOf(200),
     })),
     'writeCalls',
   ),
@@ -218,7 +221,7 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
       arrivalRate: 90,
       resends: 1,
       runs: 5,
-      windows: [{ from: 0, to: 20, found: about(80), published: { mean: 81, deviation: 2 } }],
+      windows: [{ from: 0, to: 20, found: estimateOf(80), published: { mean: 81, deviation: 2 } }],
     },
   ]),
 };

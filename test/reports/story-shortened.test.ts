@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { story } from '../../src/reports/index.ts';
-import { elideFaultFreeMoments } from '../../src/reports/story/calm-middle.ts';
+import { elideFaultFreeMoments } from '../../src/reports/story/elide-moments.ts';
 import { run } from '../../src/simulator/index.ts';
 
 const blocks = fc.array(
@@ -18,26 +18,29 @@ const blocks = fc.array(
 describe('a shortened story', () => {
   it('keeps every fault and both ends, counts what it leaves out, and fits where that is possible', () => {
     fc.assert(
-      fc.property(blocks, fc.integer({ min: 1, max: 60 }), (all, room) => {
-        const text = elideFaultFreeMoments(all, room);
+      fc.property(blocks, fc.integer({ min: 1, max: 60 }), (all, maxLines) => {
+        const text = elideFaultFreeMoments(all, maxLines);
         const kept = text.filter((item) => 'lines' in item);
         const left = text.reduce((sum, item) => sum + ('left' in item ? item.left : 0), 0);
-        const momentsIn = (some: readonly { readonly moments: number }[]): number =>
-          some.reduce((sum, { moments }) => sum + moments, 0);
+        const momentsIn = (items: readonly { readonly moments: number }[]): number =>
+          items.reduce((sum, { moments }) => sum + moments, 0);
         expect(momentsIn(kept) + left).toBe(momentsIn(all));
         expect(all.filter(({ isNeeded }) => isNeeded).every((item) => kept.includes(item))).toBe(
           true,
         );
         expect([kept[0], kept.at(-1)]).toEqual([all[0], all.at(-1)]);
-        const full = all.reduce((sum, { lines }) => sum + lines.length, 0);
-        if (full <= room) expect(left).toBe(0);
+        const totalLines = all.reduce((sum, { lines }) => sum + lines.length, 0);
+        if (totalLines <= maxLines) expect(left).toBe(0);
         const lines = text.reduce((sum, item) => sum + ('left' in item ? 1 : item.lines.length), 0);
         const needed = all.filter(
           ({ isNeeded }, index) => isNeeded || index === 0 || index >= all.length - 2,
         );
-        const least = needed.reduce((sum, { lines: own }) => sum + own.length, 0);
+        const minLines = needed.reduce(
+          (sum, { lines: momentLines }) => sum + momentLines.length,
+          0,
+        );
         // Each gap between required moments takes one line.
-        expect(lines).toBeLessThanOrEqual(Math.max(room, least + needed.length));
+        expect(lines).toBeLessThanOrEqual(Math.max(maxLines, minLines + needed.length));
       }),
       { seed: 1, numRuns: 500 },
     );

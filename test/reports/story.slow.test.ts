@@ -87,13 +87,13 @@ describe('a story', () => {
 
   it('of a replay is the story of the run, moment for moment', () => {
     const result = run(twoPhaseCommit, { seed: 1, scenario: 'lost-messages', trace: true });
-    const again = replay(twoPhaseCommit, runFileOf(result));
+    const replayed = replay(twoPhaseCommit, runFileOf(result));
     const moments = (text: string): string =>
       text
         .split('\n')
         .filter((line) => /^\s+\d+ ms|^ {8}/.test(line))
         .join('\n');
-    expect(moments(story(again))).toBe(moments(story(result)));
+    expect(moments(story(replayed))).toBe(moments(story(result)));
   });
 
   it('merges simultaneous actions of several processes, but preserves the order of each', () => {
@@ -127,7 +127,7 @@ describe('a story', () => {
   });
 
   it('rejects a run that kept no trace, and says what to do', () => {
-    const silent = run(twoPhaseCommit, { seed: 1, scenario: 'fault-free' });
-    expect(() => story(silent)).toThrow('run it with `trace: true`');
+    const untraced = run(twoPhaseCommit, { seed: 1, scenario: 'fault-free' });
+    expect(() => story(untraced)).toThrow('run it with `trace: true`');
   });
 });

@@ -18,10 +18,13 @@ const sampleOf = (values: readonly number[]) => values.map((ms) => ({ ms, rounds
 
 test('the Kolmogorov-Smirnov distance is that of its definition, with ties too', () => {
   const values = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1 });
-  const below = (all: number[], x: number) => all.filter((item) => item <= x).length / all.length;
+  const empiricalCdf = (all: number[], x: number) =>
+    all.filter((item) => item <= x).length / all.length;
   fc.assert(
     fc.property(values, values, (a, b) => {
-      const expected = Math.max(...[...a, ...b].map((x) => Math.abs(below(a, x) - below(b, x))));
+      const expected = Math.max(
+        ...[...a, ...b].map((x) => Math.abs(empiricalCdf(a, x) - empiricalCdf(b, x))),
+      );
       expect(ksTest(sampleOf(a), sampleOf(b)).distance).toBeCloseTo(expected, 12);
     }),
     { seed: 1 },

@@ -7,10 +7,10 @@ import { Alea } from '../../src/simulator/alea.ts';
 test('every seed gives the numbers of seedrandom.alea', () => {
   fc.assert(
     fc.property(fc.oneof(fc.string(), fc.string({ unit: 'binary', maxLength: 80 })), (seed) => {
-      const own = new Alea(seed);
+      const actual = new Alea(seed);
       const reference = seedrandom.alea(seed);
       const draws = { length: 20 };
-      expect(Array.from(draws, () => own.next())).toEqual(Array.from(draws, () => reference()));
+      expect(Array.from(draws, () => actual.next())).toEqual(Array.from(draws, () => reference()));
     }),
     { seed: 1, numRuns: 500 },
   );

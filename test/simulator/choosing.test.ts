@@ -4,7 +4,7 @@ import { createMachine, emit } from 'xstate';
 import { constant, defineProcess, defineSystem, mark, run, send } from '../../src/index.ts';
 
 /** A process with a slow choice to give up, and a fast choice to respond once it has a request. */
-function patient(askedAfterMs: number, giveUpMs: number) {
+function raceSystem(requestAfterMs: number, giveUpMs: number) {
   const server = createMachine({
     id: 'server',
     initial: 'waiting',
@@ -21,7 +21,7 @@ function patient(askedAfterMs: number, giveUpMs: number) {
     id: 'asker',
     initial: 'quiet',
     states: {
-      quiet: { after: { [askedAfterMs]: 'asking' } },
+      quiet: { after: { [requestAfterMs]: 'asking' } },
       asking: { entry: emit(send('server', { type: 'ASK' })) },
     },
   } as never);
@@ -43,18 +43,18 @@ function patient(askedAfterMs: number, giveUpMs: number) {
 const runOptions = { seed: 1, latency: constant(10) };
 
 test('a choice that becomes enabled while another is scheduled races with it', () => {
-  const { metrics, virtualMs } = run(patient(20, 1000), runOptions);
+  const { metrics, virtualMs } = run(raceSystem(20, 1000), runOptions);
   expect(metrics.marks).toEqual({ answered: 1 });
   expect(virtualMs).toBe(35);
 });
 
 test('the choice that was scheduled first keeps its time', () => {
-  const { metrics } = run(patient(20, 33), runOptions);
+  const { metrics } = run(raceSystem(20, 33), runOptions);
   expect(metrics.marks).toEqual({ gone: 1 });
 });
 
 test('a choice that the race has disabled is cancelled', () => {
-  expect(run(patient(20, 1000), runOptions).metrics.events).toBe(3);
+  expect(run(raceSystem(20, 1000), runOptions).metrics.events).toBe(3);
 });
 
 test('the alternatives of a disabled choice are sampled again', () => {

@@ -17,12 +17,12 @@ import {
   runFileOf,
   send,
 } from '../../src/index.ts';
-import { legal, propertiesOf, recipes, systemOf } from '../checker/random-systems.ts';
+import { normalizeRecipe, propertiesOf, recipes, systemOf } from '../checker/random-systems.ts';
 import { deepSized } from '../sizes.ts';
 
-type Ask = { readonly type: 'TAKE' } | { readonly type: 'PUT' };
+type Request = { readonly type: 'TAKE' } | { readonly type: 'PUT' };
 
-const fork = setup({ types: {} as { events: Received<Ask>; emitted: Effect } }).createMachine({
+const fork = setup({ types: {} as { events: Received<Request>; emitted: Effect } }).createMachine({
   id: 'fork',
   initial: 'free',
   states: {
@@ -129,13 +129,17 @@ const vendor = setup({
 });
 
 describe('a trip that is left half booked', () => {
-  const sells = defineProcess({
+  const vendorProcess = defineProcess({
     machine: vendor,
     choices: [{ event: { type: 'yes' } }, { event: { type: 'no' } }],
   });
   const trip = defineSystem({
     name: 'trip',
-    nodes: () => ({ agency: defineProcess({ machine: agency }), hotel: sells, flight: sells }),
+    nodes: () => ({
+      agency: defineProcess({ machine: agency }),
+      hotel: vendorProcess,
+      flight: vendorProcess,
+    }),
     properties: ({ eventually, eventuallyAlways, infinitelyOften, leadsTo }) => [
       eventually('decided', ({ processes }) =>
         ['booked', 'given up'].some((path) => processes.agency.in(path)),
@@ -155,28 +159,31 @@ describe('a trip that is left half booked', () => {
       ),
     ],
   });
-  const wrong = ['who gives up frees the hotel', 'all or nothing', 'all or nothing again'];
+  const violatedNames = ['who gives up frees the hotel', 'all or nothing', 'all or nothing again'];
   const verdictsIn = ({ properties }: Pick<ReturnType<typeof run>, 'properties'>) =>
     properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 
   test('violates what a check finds violated, in those runs in which the flight is full', () => {
-    expect(verdictsIn(check(trip, { stopAtViolation: false }) as never)).toEqual(wrong);
+    expect(verdictsIn(check(trip, { stopAtViolation: false }) as never)).toEqual(violatedNames);
     const runs = Array.from({ length: 20 }, (_, seed) => run(trip, { seed, trace: true }));
     for (const one of runs) {
-      const isHalf = one.end.processes.hotel?.in('taken') && !one.end.processes.flight?.in('taken');
-      expect(verdictsIn(one)).toEqual(isHalf ? wrong : []);
+      const isHalfBooked =
+        one.end.processes.hotel?.in('taken') && !one.end.processes.flight?.in('taken');
+      expect(verdictsIn(one)).toEqual(isHalfBooked ? violatedNames : []);
       expect(one.properties).toHaveLength(4);
-      const isGivenUp = one.end.processes.agency?.in('given up') === true;
-      expect(one.properties[1]).toMatchObject({ name: wrong[0], exercised: isGivenUp });
+      const hasGivenUp = one.end.processes.agency?.in('given up') === true;
+      expect(one.properties[1]).toMatchObject({ name: violatedNames[0], exercised: hasGivenUp });
     }
-    const bad = runs.find(({ verdict }) => verdict === 'violated') as (typeof runs)[number];
-    const about = { property: wrong[0], loopsFrom: bad.trace.length };
-    expect(replay(trip, runFileOf(bad)).about).toMatchObject(about);
+    const violatingRun = runs.find(
+      ({ verdict }) => verdict === 'violated',
+    ) as (typeof runs)[number];
+    const about = { property: violatedNames[0], loopsFrom: violatingRun.trace.length };
+    expect(replay(trip, runFileOf(violatingRun)).about).toMatchObject(about);
   });
 
   test('is found by fuzzing, with a path that ends there', () => {
     const { violations } = fuzz(trip, { seed: 1, runs: 50 });
-    expect(violations.map(({ property }) => property)).toContain(wrong[0]);
+    expect(violations.map(({ property }) => property)).toContain(violatedNames[0]);
     const [first] = violations;
     expect(first?.decisions).toHaveLength(6);
     expect(first?.runFile.header).toMatchObject({ origin: 'fuzz', loopsFrom: 6 });
@@ -199,7 +206,10 @@ test('a check without faults confirms every dead end that a run reports', () => 
   const kinds = new Map(['alwaysPossible', 'eventually', 'leadsTo'].map((kind) => [kind, 0]));
   fc.assert(
     fc.property(recipes, fc.nat(1000), (recipe, seed) => {
-      const random = systemOf(legal({ ...recipe, bound: 'none', starts: false }), distributions);
+      const random = systemOf(
+        normalizeRecipe({ ...recipe, bound: 'none', starts: false }),
+        distributions,
+      );
       const system = { ...random, properties: propertiesOf(random, 1) } as AnySystem;
       const { properties } = run(system, { seed, horizonMs: 2000 });
       const lost = properties.filter(

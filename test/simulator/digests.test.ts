@@ -7,7 +7,7 @@ import { exponential, run, uniform } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import pinned from './digests.json' with { type: 'json' };
 
-const { 'random weather': drawn, ...scenarios } = pinned;
+const { 'random weather': randomFaults, ...scenarios } = pinned;
 
 for (const [scenario, digest] of Object.entries(scenarios))
   test(`${scenario} with seed 7 matches its pinned digest`, () => {
@@ -25,7 +25,7 @@ test('a run with random settings and seed 7 matches its pinned digest', () => {
       { fault: 'crash', node: 'coordinator', atMs: 30, forMs: 100 },
     ],
   });
-  expect(result.digest).toBe(drawn);
+  expect(result.digest).toBe(randomFaults);
 });
 
 test('every scenario has a pinned digest, and all digests differ', () => {

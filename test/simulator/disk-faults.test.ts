@@ -14,7 +14,7 @@ import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** 10 ms a message, 5 ms a forced write: p1 forces its vote from 10 to 15 ms, the decision from 40 to 45. */
 const settings = { latency: constant(10), forceLatency: constant(5), horizonMs: 3000 } as const;
-const struck = (faults: Schedule, seed = 1): Run =>
+const runWithFaults = (faults: Schedule, seed = 1): Run =>
   run(twoPhaseCommit, {
     seed,
     ...settings,
@@ -24,13 +24,13 @@ const struck = (faults: Schedule, seed = 1): Run =>
   });
 const lines = ({ trace }: Run): string[] =>
   trace.map(({ atUs = 0, decision }) => `${atUs / 1000} ${describeDecision(decision)}`);
-const about = (result: Run, pattern: RegExp): string[] =>
+const linesMatching = (result: Run, pattern: RegExp): string[] =>
   lines(result).filter((line) => pattern.test(line));
 
 describe('failed writes', () => {
   test('stop the node until the fault ends, and the run continues from its recovered log', () => {
-    const result = struck([{ fault: 'failed-write', node: 'p1', forMs: 60 }]);
-    expect(about(result, /fail|restart/)).toEqual([
+    const result = runWithFaults([{ fault: 'failed-write', node: 'p1', forMs: 60 }]);
+    expect(linesMatching(result, /fail|restart/)).toEqual([
       '15 fail the write of p1',
       expect.stringMatching(/^60 restart p1 with [01] of the tail$/),
     ]);
@@ -39,18 +39,18 @@ describe('failed writes', () => {
   });
 
   test('keep it down when the fault is forever', () => {
-    const result = struck([{ fault: 'failed-write', node: 'coordinator' }]);
-    expect(about(result, /restart/)).toEqual([]);
+    const result = runWithFaults([{ fault: 'failed-write', node: 'coordinator' }]);
+    expect(linesMatching(result, /restart/)).toEqual([]);
     expect([result.verdict, result.outcome]).toEqual(['holds', 'blocked']);
   });
 
   test('keep it down until the last of several ends', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'failed-write', node: 'p1', forMs: 60 },
       { fault: 'failed-write', node: 'p1', atMs: 50, forMs: 100, probability: 0.5 },
       { fault: 'read-error', node: 'p1', atMs: 55, forMs: 120 },
     ]);
-    expect(about(result, /restart/)).toEqual([expect.stringMatching(/^175 restart p1/)]);
+    expect(linesMatching(result, /restart/)).toEqual([expect.stringMatching(/^175 restart p1/)]);
   });
 
   test('end with the healing of their node, and of no other', () => {
@@ -58,17 +58,17 @@ describe('failed writes', () => {
       { fault: 'failed-write', node: 'p1' },
       { fault: 'heal', atMs: 80, nodes },
     ];
-    expect(about(struck(faults(['p1'])), /restart/)).toEqual([
+    expect(linesMatching(runWithFaults(faults(['p1'])), /restart/)).toEqual([
       expect.stringMatching(/^80 restart p1/),
     ]);
-    expect(about(struck(faults(['p2'])), /restart/)).toEqual([]);
+    expect(linesMatching(runWithFaults(faults(['p2'])), /restart/)).toEqual([]);
   });
 
   test('occur with their given probability, from their own random stream', () => {
     let failed = 0;
     for (let seed = 0; seed < 200; seed++) {
       const faults = [{ fault: 'failed-write', node: 'p1', probability: 0.3, forMs: 20 }] as const;
-      const { metrics } = struck(faults, seed);
+      const { metrics } = runWithFaults(faults, seed);
       failed += metrics.failedWrites;
     }
     // Binomial(200, 0.3): within four standard deviations.
@@ -77,53 +77,60 @@ describe('failed writes', () => {
 
   test('have a crash point after the decision, but not after the record', () => {
     const after = { moment: 'after', nth: 1, message: 'prepared' } as const;
-    const failing = { fault: 'failed-write', node: 'p1', forMs: 60 } as const;
-    const waiting = struck([failing, { fault: 'crash', node: 'p1', point: after }]);
+    const failedWrite = { fault: 'failed-write', node: 'p1', forMs: 60 } as const;
+    const waiting = runWithFaults([failedWrite, { fault: 'crash', node: 'p1', point: after }]);
     expect(waiting.unreached).toHaveLength(1);
     // PREPARE, the choice and the failed write are its first three decisions.
     const third = { moment: 'after', nth: 3, any: 'decision' } as const;
-    const dead = struck([failing, { fault: 'crash', node: 'p1', point: third, forMs: 7 }]);
-    expect(about(dead, /restart/)).toEqual([expect.stringMatching(/^22 restart p1/)]);
+    const dead = runWithFaults([
+      failedWrite,
+      { fault: 'crash', node: 'p1', point: third, forMs: 7 },
+    ]);
+    expect(linesMatching(dead, /restart/)).toEqual([expect.stringMatching(/^22 restart p1/)]);
   });
 });
 
 describe('a disk that cannot be read', () => {
   test('prevents a node from restarting before the fault ends', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'crash', node: 'p1', atMs: 20, forMs: 10 },
       { fault: 'read-error', node: 'p1', forMs: 90 },
     ]);
-    expect(about(result, /restart/)).toEqual([expect.stringMatching(/^90 restart p1/)]);
+    expect(linesMatching(result, /restart/)).toEqual([expect.stringMatching(/^90 restart p1/)]);
     expect(result.outcome).toBe('recovered');
   });
 
   test('does nothing to one that is up, or that was to stay down', () => {
     const faults = [{ fault: 'read-error', node: 'p1', forMs: 90 }] as const;
-    expect(struck(faults).digest).toBe(struck([]).digest);
-    const down = struck([...faults, { fault: 'crash', node: 'p1', atMs: 20 }]);
-    expect(about(down, /restart/)).toEqual([]);
+    expect(runWithFaults(faults).digest).toBe(runWithFaults([]).digest);
+    const down = runWithFaults([...faults, { fault: 'crash', node: 'p1', atMs: 20 }]);
+    expect(linesMatching(down, /restart/)).toEqual([]);
   });
 });
 
 describe('lost forces', () => {
-  const lying = { fault: 'lost-force', node: 'p1', forMs: 20 } as const;
+  const lostForce = { fault: 'lost-force', node: 'p1', forMs: 20 } as const;
 
   test('change nothing in a run without a crash', () => {
-    const honest = about(struck([]), /./);
-    const belied = about(struck([lying]), /./);
-    expect(belied.filter((line) => !/force of/.test(line))).toEqual(
-      honest.filter((line) => line !== '15 durable p1'),
+    const durableLines = linesMatching(runWithFaults([]), /./);
+    const lostForceLines = linesMatching(runWithFaults([lostForce]), /./);
+    expect(lostForceLines.filter((line) => !/force of/.test(line))).toEqual(
+      durableLines.filter((line) => line !== '15 durable p1'),
     );
-    expect(about(struck([lying]), /force of/)).toEqual(['15 lose the force of p1']);
-    expect(struck([lying]).metrics.lostForces).toBe(1);
+    expect(linesMatching(runWithFaults([lostForce]), /force of/)).toEqual([
+      '15 lose the force of p1',
+    ]);
+    expect(runWithFaults([lostForce]).metrics.lostForces).toBe(1);
   });
 
   test('let a crash lose a write that was acknowledged as durable', () => {
     const crash = { fault: 'crash', node: 'p1', atMs: 30, forMs: 50, tail: 'lost' } as const;
-    const result = struck([lying, crash]);
-    expect(about(result, /restart/)).toEqual(['80 restart p1 with 0 of the tail']);
-    expect(about(struck([crash]), /restart/)).toEqual(['80 restart p1 with 0 of the tail']);
-    expect(struck([crash]).verdict).toBe('holds');
+    const result = runWithFaults([lostForce, crash]);
+    expect(linesMatching(result, /restart/)).toEqual(['80 restart p1 with 0 of the tail']);
+    expect(linesMatching(runWithFaults([crash]), /restart/)).toEqual([
+      '80 restart p1 with 0 of the tail',
+    ]);
+    expect(runWithFaults([crash]).verdict).toBe('holds');
     expect(result.verdict).toBe('violated');
   });
 });
@@ -160,8 +167,8 @@ describe('two-phase commit without stable storage', () => {
     'is broken within %o and one crash, as the checker finds',
     (bad) => {
       const { properties } = requested({ crashes: 1, loss: false, duplication: false, ...bad });
-      const broken = properties.filter(({ verdict }) => verdict === 'violated');
-      expect(broken.map(({ name }) => name)).toEqual(
+      const violated = properties.filter(({ verdict }) => verdict === 'violated');
+      expect(violated.map(({ name }) => name)).toEqual(
         expect.arrayContaining(['AC1 agreement', 'durability']),
       );
     },

@@ -14,7 +14,7 @@ import { Digest } from '../../src/model/data/digest.ts';
 import { createStreams } from '../../src/simulator/random.ts';
 
 const count = 20_000;
-const drawn = (distribution: Distribution, seed = 1): number[] => {
+const sampleOf = (distribution: Distribution, seed = 1): number[] => {
   const streams = createStreams(seed, new Digest());
   return Array.from({ length: count }, () => streams.duration('latency', 'x', distribution) / 1000);
 };
@@ -22,7 +22,7 @@ const drawn = (distribution: Distribution, seed = 1): number[] => {
 /**
  * The Kolmogorov-Smirnov statistic: the largest distance between the empirical and the expected distribution function.
  */
-function distance(values: readonly number[], probability: (ms: number) => number): number {
+function ksStatistic(values: readonly number[], probability: (ms: number) => number): number {
   const sorted = values.toSorted((a, b) => a - b);
   return Math.max(
     ...sorted.map((ms, index) => Math.abs(probability(ms) - (index + 0.5) / sorted.length)),
@@ -55,22 +55,22 @@ const distributions: readonly (readonly [Distribution, (ms: number) => number])[
 describe('samples', () => {
   for (const [distribution, probability] of distributions)
     test(`of "${describeDistribution(distribution)}" follow that distribution`, () => {
-      expect(distance(drawn(distribution), probability)).toBeLessThan(critical);
+      expect(ksStatistic(sampleOf(distribution), probability)).toBeLessThan(critical);
     });
 
   test('of another distribution fail this test (negative control)', () => {
     for (const [index, [distribution]] of distributions.entries()) {
       const [, other] = distributions[(index + 1) % distributions.length] ?? [];
-      expect(distance(drawn(distribution), other ?? (() => 0))).toBeGreaterThan(critical);
+      expect(ksStatistic(sampleOf(distribution), other ?? (() => 0))).toBeGreaterThan(critical);
     }
     expect(
-      distance(drawn(logNormal(20, 0.52)), distributions[2]?.[1] ?? (() => 0)),
+      ksStatistic(sampleOf(logNormal(20, 0.52)), distributions[2]?.[1] ?? (() => 0)),
     ).toBeGreaterThan(critical / 4);
   });
 
   test('of an empirical distribution are its values, each equally often', () => {
     const samples = [3, 7, 7, 21.5];
-    const values = drawn(empirical(samples));
+    const values = sampleOf(empirical(samples));
     const share = (ms: number): number => values.filter((value) => value === ms).length / count;
     expect(new Set(values)).toEqual(new Set(samples));
     // Six standard errors.
@@ -99,12 +99,12 @@ describe('samples', () => {
 });
 
 test('an invalid distribution gives a one-line error', () => {
-  const wrong: readonly (readonly [() => unknown, RegExp])[] = [
+  const invalidCases: readonly (readonly [() => unknown, RegExp])[] = [
     [() => logNormal(-1, 1), /logNormal\(-1, 1, 0\): the median is -1; it must be/],
     [() => logNormal(1, Number.NaN), /sigma is NaN; it must be a number, zero or more/],
     [() => pareto(1, 0), /pareto\(1, 0\): the shape is 0; it must be a number above zero/],
     [() => empirical([]), /empirical\(\.\.\.\): the list of samples is empty/],
     [() => empirical([1, -2]), /sample 2 is -2; it must be/],
   ];
-  for (const [action, sentence] of wrong) expect(action).toThrow(sentence);
+  for (const [action, sentence] of invalidCases) expect(action).toThrow(sentence);
 });

@@ -86,14 +86,21 @@ describe('a system that does not say when it is blocked', () => {
   const crash = { fault: 'crash', node: 'bank', atMs: 1 } as const;
   const cut = { fault: 'partition', groups: [['bank']], atMs: 1 } as const;
 
-  const unsaid =
+  const missingBlocked =
     'and the system has no `blocked` that says whether it may wait then (needsAllNodes: it may)';
   test.each([
-    ['a node stays down', [crash], { outcome: 'unknown', reason: `bank is down, ${unsaid}` }],
+    [
+      'a node stays down',
+      [crash],
+      { outcome: 'unknown', reason: `bank is down, ${missingBlocked}` },
+    ],
     [
       'a cut stays',
       [cut],
-      { outcome: 'unknown', reason: `the links between client and bank are cut, ${unsaid}` },
+      {
+        outcome: 'unknown',
+        reason: `the links between client and bank are cut, ${missingBlocked}`,
+      },
     ],
     ['the node comes back', [{ ...crash, forMs: 500 }], { outcome: 'recovered' }],
     ['the cut ends', [{ ...cut, forMs: 500 }], { outcome: 'recovered' }],
@@ -118,8 +125,8 @@ describe('a system that does not say when it is blocked', () => {
   });
 
   test('is healed completely by a swarm profile, and must then recover', () => {
-    const healings = Array.from({ length: 40 }, (_, seed) => swarm(asking, seed).faults.at(-1));
-    expect(healings.filter((fault) => fault?.fault !== 'heal' || 'nodes' in fault)).toEqual([]);
+    const healFaults = Array.from({ length: 40 }, (_, seed) => swarm(asking, seed).faults.at(-1));
+    expect(healFaults.filter((fault) => fault?.fault !== 'heal' || 'nodes' in fault)).toEqual([]);
   });
 });
 
@@ -160,13 +167,13 @@ describe('a system without `settled`', () => {
   });
 
   test('has recovered from a loss when its goal is reached', () => {
-    const aimed = variant(shop, 'aimed', {
+    const withGoal = variant(shop, 'aimed', {
       properties: ({ alwaysPossible }) => [
         alwaysPossible('paid', ({ processes }) => processes.client?.in('paid') === true),
       ],
     });
-    expect(run(aimed, { seed: 1, faults: lost }).outcome).toBe('recovered');
-    const once = run(aimed, { seed: 1, faults: lost, parameters: { patient: true } });
+    expect(run(withGoal, { seed: 1, faults: lost }).outcome).toBe('recovered');
+    const once = run(withGoal, { seed: 1, faults: lost, parameters: { patient: true } });
     expect(once.reason).toBe('nothing more can happen, and "paid" is not reached');
   });
 });

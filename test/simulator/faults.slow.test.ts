@@ -15,7 +15,7 @@ import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** 10 ms a message, 5 ms a forced write: PREPARE arrives at 10, the votes at 25, COMMIT at 40. */
 const settings = { latency: constant(10), forceLatency: constant(5), horizonMs: 1000 } as const;
-const struck = (faults: Schedule, seed = 1, participants = 2): Run =>
+const runWithFaults = (faults: Schedule, seed = 1, participants = 2): Run =>
   run(twoPhaseCommit, {
     seed,
     ...settings,
@@ -65,7 +65,7 @@ describe('a crash point', () => {
   ];
   for (const [moment, nth, message, node, crash] of points)
     test(`${moment}:${nth}:${message} at ${node} triggers as "${crash}"`, () => {
-      const result = struck([{ fault: 'crash', node, point: { moment, nth, message } }]);
+      const result = runWithFaults([{ fault: 'crash', node, point: { moment, nth, message } }]);
       const crashes = lines(result).filter((line) => line.includes('crash'));
       expect(crashes).toEqual([crash]);
       expect(result.metrics.crashes).toBe(1);
@@ -76,7 +76,7 @@ describe('a crash point', () => {
   test('before a receive withholds the message, and after it lets the node handle it', () => {
     const records = (moment: 'before' | 'after') => {
       const point = { moment, nth: 1, message: 'COMMIT' } as const;
-      return struck([{ fault: 'crash', node: 'p1', point }]);
+      return runWithFaults([{ fault: 'crash', node: 'p1', point }]);
     };
     const [before, after] = [records('before'), records('after')];
     const isCommit = ({ message, to }: { message: { type: string }; to: string }): boolean =>
@@ -94,7 +94,7 @@ describe('a crash point', () => {
   });
 
   test('of a message that is being duplicated leaves no copy of what never arrived', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'duplication', probability: 1, atMs: 0, forMs: 12 },
       { fault: 'crash', node: 'p1', point: { moment: 'before', nth: 1, message: 'PREPARE' } },
     ]);
@@ -105,10 +105,12 @@ describe('a crash point', () => {
   });
 
   test('that is never reached is reported, also if its record was lost in another crash', () => {
-    const never = { moment: 'after', nth: 7, message: 'COMMIT' } as const;
-    expect(struck([{ fault: 'crash', node: 'p1', point: never }]).unreached).toHaveLength(1);
+    const unreachedPoint = { moment: 'after', nth: 7, message: 'COMMIT' } as const;
+    expect(
+      runWithFaults([{ fault: 'crash', node: 'p1', point: unreachedPoint }]).unreached,
+    ).toHaveLength(1);
     const prepared = { moment: 'after', nth: 1, message: 'prepared' } as const;
-    const lost = struck([
+    const lost = runWithFaults([
       { fault: 'crash', node: 'p1', point: prepared },
       // The write takes until 15 ms.
       { fault: 'crash', node: 'p1', atMs: 12, forMs: 100 },
@@ -123,7 +125,10 @@ describe('a restart', () => {
     const tails = new Set<number>();
     for (let seed = 0; seed < 40; seed++) {
       const point = { moment: 'after', nth: 1, message: 'end' } as const;
-      const result = struck([{ fault: 'crash', node: 'coordinator', point, forMs: 50 }], seed);
+      const result = runWithFaults(
+        [{ fault: 'crash', node: 'coordinator', point, forMs: 50 }],
+        seed,
+      );
       const [restart] = decisionsOf(result, 'restart');
       const { tail = -1 } = restart ?? {};
       tails.add(tail);
@@ -135,7 +140,7 @@ describe('a restart', () => {
   });
 
   test("happens at the fault's time, and the node is then up", () => {
-    const result = struck([{ fault: 'crash', node: 'p1', atMs: 3, forMs: 40.5 }]);
+    const result = runWithFaults([{ fault: 'crash', node: 'p1', atMs: 3, forMs: 40.5 }]);
     expect(lines(result)).toContain('3 crash p1');
     expect(lines(result).some((line) => line.startsWith('43.5 restart p1'))).toBe(true);
     expect(result.end.isUp('p1')).toBe(true);
@@ -143,13 +148,15 @@ describe('a restart', () => {
   });
 
   test('after the loss of the disk finds nothing', () => {
-    const result = struck([{ fault: 'crash', node: 'p1', atMs: 20, forMs: 100, loseDisk: true }]);
+    const result = runWithFaults([
+      { fault: 'crash', node: 'p1', atMs: 20, forMs: 100, loseDisk: true },
+    ]);
     expect(lines(result)).toContain('20 lose the disk of p1');
     expect(decisionsOf(result, 'restart')[0]?.tail).toBe(0);
   });
 
   test('of a live node has no effect, and neither has the crash of a node that is down', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'crash', node: 'p1', atMs: 1, forMs: 100 },
       { fault: 'crash', node: 'p1', atMs: 2, forMs: 10 },
     ]);
@@ -161,7 +168,7 @@ describe('a restart', () => {
 describe('a partition', () => {
   test('cuts exactly the links between its groups; ungrouped nodes form one more group', () => {
     const [cut] = decisionsOf(
-      struck([{ fault: 'partition', groups: [['p1', 'p2'], ['p3']], atMs: 1 }], 1, 4),
+      runWithFaults([{ fault: 'partition', groups: [['p1', 'p2'], ['p3']], atMs: 1 }], 1, 4),
       'cut',
     );
     const groups = [['p1', 'p2'], ['p3'], ['coordinator', 'p4']];
@@ -174,7 +181,7 @@ describe('a partition', () => {
   });
 
   test('drops what arrives over a cut link, and only that', () => {
-    const result = struck([{ fault: 'partition', groups: [['p1']], atMs: 5, forMs: 12 }]);
+    const result = runWithFaults([{ fault: 'partition', groups: [['p1']], atMs: 5, forMs: 12 }]);
     const drops = decisionsOf(result, 'drop');
     expect(drops.length).toBeGreaterThan(0);
     for (const { from, to, cause } of drops) {
@@ -186,13 +193,13 @@ describe('a partition', () => {
   });
 
   test('that ends keeps the links cut that another partition still cuts', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'partition', groups: [['p1']], atMs: 0, forMs: 300 },
       { fault: 'partition', groups: [['p1', 'p2']], atMs: 0, forMs: 5 },
     ]);
     const [first] = decisionsOf(result, 'mend');
-    const mended = first?.links?.map((link) => link.join(' ')).sort();
-    expect(mended).toEqual(['coordinator p2', 'p2 coordinator']);
+    const healed = first?.links?.map((link) => link.join(' ')).sort();
+    expect(healed).toEqual(['coordinator p2', 'p2 coordinator']);
     for (const line of lines(result)) expect(line).not.toMatch(/^[12]\d\d deliver .*\bp1\b/);
     expect(result.outcome).toBe('recovered');
   });
@@ -200,19 +207,19 @@ describe('a partition', () => {
 
 describe('loss and duplication', () => {
   const rates = (faults: Schedule) => {
-    let [delivered, lost, copied] = [0, 0, 0];
+    let [delivered, lost, duplicated] = [0, 0, 0];
     for (let seed = 0; seed < 150; seed++) {
-      const { metrics } = struck(faults, seed);
+      const { metrics } = runWithFaults(faults, seed);
       delivered += metrics.messages.delivered;
       lost += metrics.drops.loss;
-      copied += metrics.messages.duplicated;
+      duplicated += metrics.messages.duplicated;
     }
-    const rolled = delivered + lost;
-    return { rolled, loss: lost / rolled, duplication: copied / delivered };
+    const attempts = delivered + lost;
+    return { rolled: attempts, loss: lost / attempts, duplication: duplicated / delivered };
   };
-  /** Five standard errors of a proportion in a sample of size `among`. */
-  const margin = (share: number, among: number): number =>
-    5 * Math.sqrt((share * (1 - share)) / among);
+  /** Five standard errors of a proportion in a sample of size `sampleSize`. */
+  const margin = (share: number, sampleSize: number): number =>
+    5 * Math.sqrt((share * (1 - share)) / sampleSize);
 
   test('occur with the requested probability', () => {
     const { rolled, loss } = rates([{ fault: 'loss', probability: 0.3, atMs: 0 }]);
@@ -231,7 +238,7 @@ describe('loss and duplication', () => {
   });
 
   test('end when the fault ends, and the end of one leaves the other', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'loss', probability: 1, atMs: 0, forMs: 200 },
       { fault: 'loss', probability: 1, atMs: 50, forMs: 20 },
     ]);
@@ -246,7 +253,7 @@ test('packet loss loses no message: each loss of a packet doubles the wait befor
   const waits = new Map<number, number>();
   for (let seed = 0; seed < 300; seed++) {
     const faults = [{ fault: 'packet-loss', probability: 0.3, forMs: 1 }] as const;
-    const result = struck(faults, seed);
+    const result = runWithFaults(faults, seed);
     expect(result.metrics.messages.dropped).toBe(0);
     // The coordinator sends both PREPAREs at 0 ms; without the fault they arrive at 10 ms.
     for (const { atUs = 0, decision } of result.trace)
@@ -274,7 +281,7 @@ describe('presets', () => {
   });
 });
 
-const wrong: readonly (readonly [object, RegExp])[] = [
+const invalidFaults: readonly (readonly [object, RegExp])[] = [
   [{ fault: 'crash', node: 'p9', atMs: 1 }, /no node "p9"; did you mean "p1"\?/],
   [{ fault: 'crash', node: 'p1' }, /fault 1 \(crash of p1\): give either atMs or point/],
   [{ fault: 'crash', node: 'p1', atMs: -1 }, /atMs is -1; it must be .* zero or more/],
@@ -332,5 +339,6 @@ const wrong: readonly (readonly [object, RegExp])[] = [
 ];
 
 test('an invalid fault gives a one-line error', () => {
-  for (const [fault, sentence] of wrong) expect(() => struck([fault as never])).toThrow(sentence);
+  for (const [fault, sentence] of invalidFaults)
+    expect(() => runWithFaults([fault as never])).toThrow(sentence);
 });

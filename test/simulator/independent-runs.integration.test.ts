@@ -30,9 +30,13 @@ function resultOf(system: AnySystem, options: RunOptions): unknown {
   }
 }
 
-function expectNoDifference(system: AnySystem, seeds: number, of: (seed: string) => RunOptions) {
+function expectNoDifference(
+  system: AnySystem,
+  seeds: number,
+  optionsOf: (seed: string) => RunOptions,
+) {
   for (let seed = 1; seed <= seeds; seed++) {
-    const options = of(`${seed}`);
+    const options = optionsOf(`${seed}`);
     expect(resultOf(system, options)).toEqual(resultOf(system, { ...options, trace: 'decisions' }));
   }
 }
@@ -58,14 +62,14 @@ test.each([
 });
 
 type Job = { readonly id: number };
-type Asked = Received<{ type: 'ADD' | 'TAKE' | 'COPY' | 'MIX' }>;
+type Request = Received<{ type: 'ADD' | 'TAKE' | 'COPY' | 'MIX' }>;
 
 /** A machine whose steps depend on object identity and on key order. */
 const worker = createMachine({
   id: 'worker',
   types: {} as {
     context: { queue: readonly Job[]; current: Job | null; jobs: Record<string, number> };
-    events: Asked;
+    events: Request;
   },
   context: { queue: [], current: null, jobs: {} },
   on: {
@@ -118,18 +122,18 @@ test('so do machines that depend on object identity and key order', () => {
 });
 
 test('a machine that depends on a variable outside is rejected, even if earlier runs passed', () => {
-  let outside = 1;
+  let externalValue = 1;
   const machine = createMachine({
     id: 'counting',
     entry: emit(send('b', { type: 'ASK' })),
-    on: { ASK: { actions: emit(() => mark('told', { outside })) } },
+    on: { ASK: { actions: emit(() => mark('told', { outside: externalValue })) } },
   });
   const system = defineSystem({
     name: 'counting',
     nodes: () => ({ a: defineProcess({ machine }), b: defineProcess({ machine }) }),
   });
   for (let seed = 1; seed <= 5; seed++) run(system, { seed });
-  outside = 2;
+  externalValue = 2;
   expect(() => {
     for (let seed = 1; seed <= 10; seed++) run(system, { seed });
   }).toThrow(/the same step gives two results.*outside/);

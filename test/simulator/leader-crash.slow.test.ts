@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnySystem, type Fault, run } from '../../src/index.ts';
 import { defineServices, task } from '../../src/patterns/index.ts';
 import { raft, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { once, shop } from '../patterns/orchestrators/shop.ts';
+import { idempotentService, shop } from '../patterns/orchestrators/shop.ts';
 
 const leader = (atMs: number, forMs = 600): Fault => ({
   fault: 'crash',
@@ -33,7 +33,9 @@ test.each([1, 2, 3])('it hits the Raft leader, which restarts: seed %i', (seed) 
 });
 
 test('it waits until an orchestrator leads, and the next one hits its successor', () => {
-  const system = shop('raft', defineServices({ mail: once() }), { order: task('mail') });
+  const system = shop('raft', defineServices({ mail: idempotentService() }), {
+    order: task('mail'),
+  });
   const [first, second] = crashes(system, [leader(0, 5000), leader(900, 5000)]);
   expect(first).toEqual(['orchestrator1', expect.toSatisfy((ms: number) => ms > 150)]);
   expect(second?.[0]).toMatch(/^orchestrator[23]$/);

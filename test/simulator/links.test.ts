@@ -75,17 +75,17 @@ const traced = (settings: Settings, system: AnySystem = burst, seed = 1): Run =>
   expect(sent + duplicated).toBe(delivered + dropped + result.end.inFlight.length);
   return result;
 };
-const of = <T extends 'deliver' | 'drop'>({ trace }: Run, type: T, to: string) =>
+const decisionsTo = <T extends 'deliver' | 'drop'>({ trace }: Run, type: T, to: string) =>
   trace.flatMap(({ atUs = 0, decision }) =>
     decision.type === type && decision.to === to
       ? [{ at: atUs / 1000, ...(decision as Extract<Decision, { readonly type: T }>) }]
       : [],
   );
 const arrivals = (result: Run, to: string): number[] =>
-  of(result, 'deliver', to).map(({ at }) => at);
+  decisionsTo(result, 'deliver', to).map(({ at }) => at);
 const numbers = (result: Run, to: string): number[] =>
-  of(result, 'deliver', to).map(({ message }) => (message as Item).number);
-const inOrder = (values: readonly number[]): boolean =>
+  decisionsTo(result, 'deliver', to).map(({ message }) => (message as Item).number);
+const isSorted = (values: readonly number[]): boolean =>
   values.every((value, index) => index === 0 || value > (values[index - 1] ?? 0));
 
 describe('a rule', () => {
@@ -105,13 +105,13 @@ describe('a rule', () => {
     for (let seed = 0; seed < 10; seed++) {
       const latency = exponential(10);
       const plain = traced({ latency }, burst, seed);
-      const ruled = traced(
+      const withLinkRule = traced(
         { latency, links: [{ to: 'far', latency: exponential(99) }] },
         burst,
         seed,
       );
-      expect(arrivals(ruled, 'near')).toEqual(arrivals(plain, 'near'));
-      expect(arrivals(ruled, 'far')).not.toEqual(arrivals(plain, 'far'));
+      expect(arrivals(withLinkRule, 'near')).toEqual(arrivals(plain, 'near'));
+      expect(arrivals(withLinkRule, 'far')).not.toEqual(arrivals(plain, 'far'));
     }
   });
 });
@@ -125,8 +125,8 @@ describe('order', () => {
         burst,
         seed,
       );
-      expect(inOrder(numbers(result, 'far'))).toBe(true);
-      if (!inOrder(numbers(result, 'near'))) reordered++;
+      expect(isSorted(numbers(result, 'far'))).toBe(true);
+      if (!isSorted(numbers(result, 'near'))) reordered++;
     }
     expect(reordered).toBeGreaterThan(15);
   });
@@ -165,7 +165,7 @@ describe('bandwidth', () => {
   test('with a bounded queue tail-drops messages when it is full', () => {
     const result = traced({ links: [{ to: 'far', msPerByte: 0.5, capacity: 3 }] });
     expect(numbers(result, 'far')).toEqual([0, 1, 2]);
-    const drops = of(result, 'drop', 'far');
+    const drops = decisionsTo(result, 'drop', 'far');
     expect(drops.map(({ cause, at }) => `${cause} ${at}`)).toEqual(Array(7).fill('overflow 0'));
     expect(result.metrics.drops).toEqual({ loss: 0, cut: 0, down: 0, overflow: 7 });
     expect(numbers(result, 'near')).toHaveLength(10);
@@ -174,9 +174,9 @@ describe('bandwidth', () => {
   test('with a bounded queue on a network of queues drops the same messages, in their turn', () => {
     const result = traced({ links: [{ to: 'far', msPerByte: 0.5, capacity: 3 }] }, fifo);
     expect(numbers(result, 'far')).toEqual([0, 1, 2]);
-    expect(of(result, 'drop', 'far').map(({ message }) => (message as Item).number)).toEqual([
-      3, 4, 5, 6, 7, 8, 9,
-    ]);
+    expect(
+      decisionsTo(result, 'drop', 'far').map(({ message }) => (message as Item).number),
+    ).toEqual([3, 4, 5, 6, 7, 8, 9]);
   });
 
   test('never drops a message whose type is never lost', () => {
@@ -226,9 +226,9 @@ describe('regions', () => {
           // The textbook moments of the log-normal distribution.
           const { medianMs, sigma, offsetMs } = distribution;
           expect(offsetMs).toBe(cell(minMs) / 2);
-          const beyond = medianMs * Math.exp(sigma ** 2 / 2);
-          expect(offsetMs + beyond).toBeCloseTo(cell(meanMs) / 2, 9);
-          const variance = (Math.exp(sigma ** 2) - 1) * beyond ** 2;
+          const meanExtraMs = medianMs * Math.exp(sigma ** 2 / 2);
+          expect(offsetMs + meanExtraMs).toBeCloseTo(cell(meanMs) / 2, 9);
+          const variance = (Math.exp(sigma ** 2) - 1) * meanExtraMs ** 2;
           expect(2 * variance).toBeCloseTo(cell(deviationMs) ** 2, 6);
         }
     expect(scattered).toBeGreaterThan(700);
@@ -252,7 +252,7 @@ describe('regions', () => {
 test('invalid link rules give a one-line error', () => {
   const links = (rule: object) => () => traced({ links: [rule as LinkRule] });
   const set = variant(burst, 'set', { network: { order: 'set' } });
-  const wrong: readonly (readonly [() => unknown, RegExp])[] = [
+  const invalidCases: readonly (readonly [() => unknown, RegExp])[] = [
     [links({ from: 'sorce' }), /no node "sorce"; did you mean "source"\?/],
     [links({ latncy: constant(1) }), /link rule 1: there is no "latncy"; did you mean "latency"\?/],
     [links({ latency: 5 }), /link rule 1 is not a distribution/],
@@ -282,7 +282,7 @@ test('invalid link rules give a one-line error', () => {
       /no node "p9"/,
     ],
   ];
-  for (const [action, sentence] of wrong) expect(action).toThrow(sentence);
+  for (const [action, sentence] of invalidCases) expect(action).toThrow(sentence);
 });
 
 test('a message type may be the name of an Object.prototype method', () => {

@@ -37,18 +37,18 @@ function fits(sample: readonly number[], cdf: (value: number) => number): boolea
 describe('arrivals', () => {
   const gapsOf = (times: readonly number[]) =>
     times.map((time, index) => time - (times[index - 1] ?? 0));
-  const ofMean20 = (gap: number) => 1 - Math.exp(-gap / 20);
+  const exponentialCdf = (gap: number) => 1 - Math.exp(-gap / 20);
 
   test('of a Poisson process have exponential gaps and the stated rate', () => {
     const times = timesOf({ kind: 'poisson', perSecond: 50 }, 100_000);
     expect(isPoisson(times.length, 5000)).toBe(true);
-    expect(fits(gapsOf(times), ofMean20)).toBe(true);
+    expect(fits(gapsOf(times), exponentialCdf)).toBe(true);
     // Negative controls: another rate, and gaps from another distribution with the same mean.
-    expect(fits(gapsOf(timesOf({ kind: 'poisson', perSecond: 55 }, 100_000)), ofMean20)).toBe(
+    expect(fits(gapsOf(timesOf({ kind: 'poisson', perSecond: 55 }, 100_000)), exponentialCdf)).toBe(
       false,
     );
     const renewal = timesOf({ kind: 'renewal', gap: uniform(0, 40) }, 100_000);
-    expect(fits(gapsOf(renewal), ofMean20)).toBe(false);
+    expect(fits(gapsOf(renewal), exponentialCdf)).toBe(false);
     expect(fits(gapsOf(renewal), (gap) => gap / 40)).toBe(true);
   });
 
@@ -99,7 +99,7 @@ describe('arrivals', () => {
     };
     const days = 20;
     const hour = 1000;
-    const inHours = (times: readonly number[]) => {
+    const countsByHour = (times: readonly number[]) => {
       const counts = Array.from({ length: 24 }, () => 0);
       for (const time of times) {
         const index = Math.floor((time % 24_000) / hour);
@@ -113,11 +113,11 @@ describe('arrivals', () => {
       const swing = Math.sin(angle((index + 1) * hour)) - Math.sin(angle(index * hour));
       return days * 20 * (1 + (amplitude * swing * 24) / (2 * Math.PI));
     };
-    const counts = inHours(timesOf(diurnal, days * 24_000));
-    const agree = (amplitude: number) =>
+    const counts = countsByHour(timesOf(diurnal, days * 24_000));
+    const matchesAmplitude = (amplitude: number) =>
       counts.every((count, index) => isPoisson(count, expected(index, amplitude)));
-    expect(agree(0.8)).toBe(true);
-    expect(agree(0.4)).toBe(false);
+    expect(matchesAmplitude(0.8)).toBe(true);
+    expect(matchesAmplitude(0.4)).toBe(false);
     expect(counts.indexOf(Math.max(...counts))).toSatisfy((at: number) => at >= 11 && at <= 16);
   });
 

@@ -17,7 +17,7 @@ describe('an invalid workload', () => {
     }
     return 'accepted';
   };
-  const open = (more: object) => ({ loop: 'open', arrivals: poisson, ...more });
+  const open = (overrides: object) => ({ loop: 'open', arrivals: poisson, ...overrides });
 
   test('is reported with the value and the valid values', () => {
     expect(message({ loop: 'ajar' })).toBe(
@@ -72,11 +72,11 @@ describe('an invalid workload', () => {
   });
 
   test('with zero-length bursts gives a one-line error', () => {
-    const nothing = { kind: 'constant', ms: 0 };
+    const zeroDelay = { kind: 'constant', ms: 0 };
     expect(
       message({
         loop: 'open',
-        arrivals: { ...poisson, kind: 'bursts', on: nothing, off: nothing },
+        arrivals: { ...poisson, kind: 'bursts', on: zeroDelay, off: zeroDelay },
       }),
     ).toContain('nothing arrives in 100000 phases of the bursts of loop 1 c1');
   });
@@ -101,11 +101,11 @@ describe('operations that arrive at times', () => {
     operation: { type },
     ...(atMs === undefined ? {} : { atMs }),
   });
-  const listed = (...operations: readonly ReturnType<typeof at>[]) =>
+  const runOperations = (...operations: readonly ReturnType<typeof at>[]) =>
     run(clients, { seed: 1, operations, trace: true, latency: { kind: 'constant', ms: 10 } });
 
   test('wait at their client, and count from their arrival', () => {
-    const { metrics, trace } = listed(at(5), at(6, 'WRITE'), at(100));
+    const { metrics, trace } = runOperations(at(5), at(6, 'WRITE'), at(100));
     const starts = trace.flatMap(({ atUs = 0, decision }) =>
       decision.type === 'invoke' ? [`${decision.operation.type} ${atUs / 1000}`] : [],
     );
@@ -114,13 +114,13 @@ describe('operations that arrive at times', () => {
   });
 
   test('come in the order of their times, all of a process or none', () => {
-    expect(() => listed(at(5), at(4))).toThrow(
+    expect(() => runOperations(at(5), at(4))).toThrow(
       'operation 2 (READ of c1) arrives at 4 ms, before the previous operation of c1 (5 ms)',
     );
-    expect(() => listed(at(5), at(undefined))).toThrow(
+    expect(() => runOperations(at(5), at(undefined))).toThrow(
       'operation 2 (READ of c1) has no atMs, unlike the one before it',
     );
-    expect(() => listed(at(-1))).toThrow('atMs is -1');
+    expect(() => runOperations(at(-1))).toThrow('atMs is -1');
   });
 });
 

@@ -23,7 +23,7 @@ const types = {
 };
 
 /** A client that accepts no new operation until it has its response. */
-const single = setup({ types }).createMachine({
+const sequentialClient = setup({ types }).createMachine({
   id: 'single',
   initial: 'idle',
   states: {
@@ -49,7 +49,7 @@ const single = setup({ types }).createMachine({
 });
 
 /** Forwards every operation, and matches responses by their call ids. */
-const many = setup({
+const concurrentClient = setup({
   types,
   actions: {
     ask: emit(({ event }) =>
@@ -112,7 +112,9 @@ export const clients = defineSystem({
     }),
     ...replicate('c', input.clients, () =>
       defineProcess({
-        machine: input.concurrent ? (many as unknown as typeof single) : single,
+        machine: input.concurrent
+          ? (concurrentClient as unknown as typeof sequentialClient)
+          : sequentialClient,
         operations: [{ type: 'READ' }, { type: 'WRITE' }],
       }),
     ),
@@ -123,12 +125,12 @@ export const clients = defineSystem({
 /** Runs the workload with a default latency of 10 ms per message, so that an operation takes 20 ms. */
 export function runWorkload(
   workload: NonNullable<Parameters<typeof run>[1]['workload']>,
-  more: Omit<Parameters<typeof run<typeof clients>>[1], 'seed'> & {
+  overrides: Omit<Parameters<typeof run<typeof clients>>[1], 'seed'> & {
     readonly seed?: number | string;
     readonly latency?: Distribution;
   } = {},
 ) {
-  return run(clients, { seed: 1, latency: constant(10), horizonMs: 1000, workload, ...more });
+  return run(clients, { seed: 1, latency: constant(10), horizonMs: 1000, workload, ...overrides });
 }
 
 /** When operations were started, in ms, and what they were. */

@@ -14,8 +14,8 @@ import {
 import { clients, runWorkload, startsOf } from './loop-workshop.ts';
 
 const serial = { call: { kind: 'serial' } } as const;
-const everyMs = (ms: number, more: Partial<Loop> = {}): Loops => [
-  { loop: 'open', arrivals: { kind: 'constant', everyMs: ms }, ...more } as Loop,
+const everyMs = (ms: number, overrides: Partial<Loop> = {}): Loops => [
+  { loop: 'open', arrivals: { kind: 'constant', everyMs: ms }, ...overrides } as Loop,
 ];
 const poisson: Loops = [{ loop: 'open', arrivals: { kind: 'poisson', perSecond: 30 } }];
 
@@ -76,8 +76,8 @@ describe('an open loop', () => {
   });
 
   test('generates the same arrivals and operations whatever the system does', () => {
-    const observed = (more: Parameters<typeof runWorkload>[1]) => {
-      const { metrics, trace } = runWorkload(poisson, { trace: true, ...more });
+    const observed = (overrides: Parameters<typeof runWorkload>[1]) => {
+      const { metrics, trace } = runWorkload(poisson, { trace: true, ...overrides });
       const { arrived } = metrics.operations;
       const starts = startsOf({ trace } as never).map(({ operation }) => operation.type);
       return { arrived, starts };
@@ -105,8 +105,8 @@ describe('an open loop', () => {
 });
 
 describe('a closed loop', () => {
-  const users = (count: number, more: Partial<Loop> = {}): Loops => [
-    { loop: 'closed', users: count, think: constant(30), fields: serial, ...more } as Loop,
+  const users = (count: number, overrides: Partial<Loop> = {}): Loops => [
+    { loop: 'closed', users: count, think: constant(30), fields: serial, ...overrides } as Loop,
   ];
 
   test('has each user wait for the response and think', () => {
@@ -144,7 +144,7 @@ describe('a closed loop', () => {
   });
 
   test('samples think times and operations that depend only on the user', () => {
-    const drawn = (faults: readonly Fault[]) =>
+    const sample = (faults: readonly Fault[]) =>
       startsOf(
         runWorkload([{ loop: 'closed', think: exponential(20) }], {
           trace: true,
@@ -152,8 +152,8 @@ describe('a closed loop', () => {
           horizonMs: 3000,
         }),
       ).map(({ operation }) => operation.type);
-    const plain = drawn([]);
-    const slowed = drawn([{ fault: 'delay', by: constant(17) }]);
+    const plain = sample([]);
+    const slowed = sample([{ fault: 'delay', by: constant(17) }]);
     expect(slowed.length).toBeLessThan(plain.length);
     expect(slowed).toEqual(plain.slice(0, slowed.length));
   });
@@ -203,21 +203,24 @@ describe('retries', () => {
 });
 
 describe('a mix', () => {
-  const types = (mix: Loop['mix'], more: Partial<Loop> = {}) =>
+  const types = (mix: Loop['mix'], overrides: Partial<Loop> = {}) =>
     startsOf(
-      runWorkload(everyMs(1, { ...more, mix, fields: { ...serial, ...more.fields } } as Loop), {
-        parameters: { concurrent: true },
-        trace: true,
-        horizonMs: 5000,
-      }),
+      runWorkload(
+        everyMs(1, { ...overrides, mix, fields: { ...serial, ...overrides.fields } } as Loop),
+        {
+          parameters: { concurrent: true },
+          trace: true,
+          horizonMs: 5000,
+        },
+      ),
     ).map(({ operation }) => operation as { type: string; key?: string });
 
   test('has its operations as often as their weights say', () => {
-    const drawn = types([
+    const sample = types([
       { operation: { type: 'READ' }, weight: 9 },
       { operation: { type: 'WRITE' }, weight: 1 },
     ]);
-    const writes = drawn.filter(({ type }) => type === 'WRITE').length;
+    const writes = sample.filter(({ type }) => type === 'WRITE').length;
     // 5,000 draws of one in ten: the standard deviation is 21.
     expect(Math.abs(writes - 500)).toBeLessThan(85);
     expect(types([{ operation: { type: 'READ' } }]).every(({ type }) => type === 'READ')).toBe(
@@ -226,7 +229,7 @@ describe('a mix', () => {
   });
 
   test('draws fields by their distributions, for all operations or for one kind', () => {
-    const drawn = types(
+    const sample = types(
       [
         { operation: { type: 'READ' } },
         { operation: { type: 'WRITE' }, fields: { key: { kind: 'values', values: ['x'] } } },
@@ -234,7 +237,7 @@ describe('a mix', () => {
       { fields: { key: { kind: 'uniform', keys: 3 } } },
     );
     const keys = (type: string) =>
-      [...new Set(drawn.filter((item) => item.type === type).map(({ key }) => key))].sort();
+      [...new Set(sample.filter((item) => item.type === type).map(({ key }) => key))].sort();
     expect(keys('READ')).toEqual(['k1', 'k2', 'k3']);
     expect(keys('WRITE')).toEqual(['x']);
   });
@@ -292,17 +295,19 @@ describe('a run with a workload', () => {
   });
 
   test('is not changed by a fault that never triggers', () => {
-    const never: Fault = { fault: 'loss', probability: 0.5, atMs: 900_000 };
+    const lateFault: Fault = { fault: 'loss', probability: 0.5, atMs: 900_000 };
     const plain = runWorkload(workload, faulty);
-    expect(runWorkload(workload, { ...faulty, faults: [never] }).digest).toBe(plain.digest);
+    expect(runWorkload(workload, { ...faulty, faults: [lateFault] }).digest).toBe(plain.digest);
   });
 });
 
 describe('a check with a workload', () => {
-  const checked = (more: Partial<Loop>, parameters: object = { concurrent: true }) =>
+  const checked = (overrides: Partial<Loop>, parameters: object = { concurrent: true }) =>
     check(clients, {
       parameters,
-      workload: [{ loop: 'open', arrivals: { kind: 'poisson', perSecond: 1 }, ...more } as Loop],
+      workload: [
+        { loop: 'open', arrivals: { kind: 'poisson', perSecond: 1 }, ...overrides } as Loop,
+      ],
       scope: { crashes: 0 },
     });
 

@@ -4,7 +4,7 @@ import { type Fault, type Message, type Run, run } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import { spansIn } from '../../src/simulator/metrics/span-recorder.ts';
 
-const stormy = (seed: number): Run =>
+const faultyRun = (seed: number): Run =>
   run(twoPhaseCommit, {
     seed,
     parameters: { participants: 3, votes: 'any' },
@@ -22,7 +22,7 @@ const nodeOf = (address: string): string => address.split('/')[0] ?? '';
 describe('the counts of a run', () => {
   test('are those of its trace: by type, by node, in bytes', () => {
     for (let seed = 0; seed < 20; seed++) {
-      const { metrics, trace, start } = stormy(seed);
+      const { metrics, trace, start } = faultyRun(seed);
       const sends = [...start, ...trace.flatMap(({ effects }) => effects)].flatMap((effect) =>
         effect.type === 'send' ? [effect.envelope] : [],
       );
@@ -32,26 +32,33 @@ describe('the counts of a run', () => {
         decision.type === 'deliver' ? [decision] : [],
       );
       const drops = trace.flatMap(({ decision }) => (decision.type === 'drop' ? [decision] : []));
-      const countedIn = (of: (one: { from: string; to: string; message: Message }) => boolean) => ({
-        delivered: deliveries.filter(of).length,
-        duplicated: deliveries.filter((delivery) => of(delivery) && delivery.duplicate === true)
-          .length,
-        dropped: drops.filter(of).length,
+      const countMessages = (
+        matches: (one: { from: string; to: string; message: Message }) => boolean,
+      ) => ({
+        delivered: deliveries.filter(matches).length,
+        duplicated: deliveries.filter(
+          (delivery) => matches(delivery) && delivery.duplicate === true,
+        ).length,
+        dropped: drops.filter(matches).length,
       });
       expect(metrics.messages).toEqual({
         sent: sends.length,
         bytes: bytes(sends),
-        ...countedIn(() => true),
+        ...countMessages(() => true),
       });
       for (const [type, counts] of Object.entries(metrics.messagesByType)) {
-        const own = sends.filter(({ message }) => message.type === type);
-        const ofType = countedIn(({ message }) => message.type === type);
-        expect(counts).toEqual({ sent: own.length, bytes: bytes(own), ...ofType });
+        const selected = sends.filter(({ message }) => message.type === type);
+        const ofType = countMessages(({ message }) => message.type === type);
+        expect(counts).toEqual({ sent: selected.length, bytes: bytes(selected), ...ofType });
       }
       for (const [node, counts] of Object.entries(metrics.nodes)) {
-        const own = sends.filter(({ from }) => nodeOf(from) === node);
-        const toIt = countedIn(({ to }) => nodeOf(to) === node);
-        expect(counts.messages).toEqual({ sent: own.length, bytes: bytes(own), ...toIt });
+        const selected = sends.filter(({ from }) => nodeOf(from) === node);
+        const inbound = countMessages(({ to }) => nodeOf(to) === node);
+        expect(counts.messages).toEqual({
+          sent: selected.length,
+          bytes: bytes(selected),
+          ...inbound,
+        });
         const fired = trace.filter(
           ({ decision }) => decision.type === 'fire' && nodeOf(decision.process) === node,
         );
@@ -68,7 +75,7 @@ describe('the counts of a run', () => {
 
   test('of spans are those of the trace one by one, the open ones until the end of the run', () => {
     for (let seed = 0; seed < 20; seed++) {
-      const { metrics, trace, virtualMs } = stormy(seed);
+      const { metrics, trace, virtualMs } = faultyRun(seed);
       const observed = spansIn(trace, { from: 'uncertain', to: 'certain' });
       const lengths = observed.map(({ fromMs, toMs }) => (toMs ?? virtualMs) - fromMs);
       const { count, open, maxMs, meanMs, byProcess } = metrics.spans.inDoubt ?? { byProcess: {} };
@@ -77,8 +84,8 @@ describe('the counts of a run', () => {
       if (observed.length === 0) continue;
       expect(maxMs).toBeCloseTo(Math.max(...lengths), 6);
       expect(meanMs).toBeCloseTo(lengths.reduce((sum, item) => sum + item, 0) / observed.length, 6);
-      for (const [process, own] of Object.entries(byProcess))
-        expect(own.count).toBe(observed.filter((item) => item.process === process).length);
+      for (const [process, selected] of Object.entries(byProcess))
+        expect(selected.count).toBe(observed.filter((item) => item.process === process).length);
     }
   });
 });

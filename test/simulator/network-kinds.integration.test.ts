@@ -125,9 +125,9 @@ describe('a FIFO network', () => {
       const sent = (effects: readonly Executed[], atUs: number): void => {
         for (const effect of effects)
           if (effect.type === 'send' && effect.envelope.to === 'r1') {
-            const drawn = atUs + streams.duration('latency', 's->r1', latency);
-            if (before > drawn) waited++;
-            before = Math.max(before, drawn);
+            const sampledUs = atUs + streams.duration('latency', 's->r1', latency);
+            if (before > sampledUs) waited++;
+            before = Math.max(before, sampledUs);
             expected.push(before);
           }
       };
@@ -142,7 +142,7 @@ describe('a FIFO network', () => {
   });
 
   test('also keeps it under loss and duplication: duplicates are adjacent', () => {
-    let [lost, copied] = [0, 0];
+    let [lost, duplicated] = [0, 0];
     for (let seed = 0; seed < 30; seed++) {
       const result = run(system, { seed, latency, faults: noise, trace: true });
       for (const receiver of ['r1', 'r2']) expect(isSorted(got(result, receiver))).toBe(true);
@@ -151,9 +151,9 @@ describe('a FIFO network', () => {
       expect(messages.sent + messages.duplicated).toBe(messages.delivered + messages.dropped);
       expectReplayable(system, result);
       lost += messages.dropped;
-      copied += messages.duplicated;
+      duplicated += messages.duplicated;
     }
-    expect(Math.min(lost, copied)).toBeGreaterThan(100);
+    expect(Math.min(lost, duplicated)).toBeGreaterThan(100);
   });
 });
 
@@ -208,7 +208,7 @@ describe('a machine that declares a clock', () => {
     const { now, waited } = event as Read;
     return { reads: [...context.reads, { now, waited }] as readonly Read[] };
   };
-  const watch = setup({
+  const clockReader = setup({
     types: {
       context: {} as { readonly reads: readonly Read[] },
       events: {} as { readonly type: 'LOOK' },
@@ -231,7 +231,7 @@ describe('a machine that declares a clock', () => {
       name: 'clocked',
       nodes: () => ({
         w: defineProcess({
-          machine: watch,
+          machine: clockReader,
           clock,
           delays: { tick: constant(2.5) },
           operations: [{ type: 'LOOK' }],
@@ -275,7 +275,7 @@ describe('a machine that declares a clock', () => {
 });
 
 describe('an infinite loop', () => {
-  const restless = setup({
+  const busyLoop = setup({
     types: { events: {} as { readonly type: 'AGAIN' }, emitted: {} as Effect },
   }).createMachine({ id: 'restless', on: { AGAIN: { actions: emit(mark('again')) } } });
   const system = (after: number | undefined) =>
@@ -283,7 +283,7 @@ describe('an infinite loop', () => {
       name: 'restless',
       nodes: () => ({
         p: defineProcess({
-          machine: restless,
+          machine: busyLoop,
           choices: [
             {
               event: { type: 'AGAIN' },
@@ -301,10 +301,13 @@ describe('an infinite loop', () => {
   });
 
   test('that multiplies messages gives a one-line error', () => {
-    const hundred = (to: string) =>
+    const sendHundred = (to: string) =>
       Array.from({ length: 100 }, () => emit(send(to, { type: 'HELLO' })));
-    const first = createMachine({ entry: hundred('b'), on: { HELLO: { actions: hundred('b') } } });
-    const other = createMachine({ on: { HELLO: { actions: hundred('a') } } });
+    const first = createMachine({
+      entry: sendHundred('b'),
+      on: { HELLO: { actions: sendHundred('b') } },
+    });
+    const other = createMachine({ on: { HELLO: { actions: sendHundred('a') } } });
     const flood = defineSystem({
       name: 'flood',
       nodes: () => ({

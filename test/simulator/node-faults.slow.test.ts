@@ -18,7 +18,7 @@ import {
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** 10 ms a message, 5 ms a forced write: PREPARE arrives at 10, the votes at 25, COMMIT at 40. */
-const struck = (faults: Schedule, seed = 1, participants = 2): Run => {
+const runWithFaults = (faults: Schedule, seed = 1, participants = 2): Run => {
   const result = run(twoPhaseCommit, {
     seed,
     latency: constant(10),
@@ -33,7 +33,7 @@ const struck = (faults: Schedule, seed = 1, participants = 2): Run => {
 };
 const lines = ({ trace }: Run): string[] =>
   trace.map(({ atUs = 0, decision }) => `${atUs / 1000} ${describeDecision(decision)}`);
-const actsOf = (result: Run, node: string): string[] =>
+const decisionsOf = (result: Run, node: string): string[] =>
   lines(result).filter((line) =>
     new RegExp(`(-> ${node} |(durable|choose|fire) ${node}\\b)`).test(line),
   );
@@ -41,45 +41,49 @@ const outcomes = ({ metrics, outcome }: Run) => [metrics.crashes, metrics.restar
 
 describe('a restart that a process requests by a mark', () => {
   const requested = { fault: 'restart', mark: 'uncertain', takesMs: 50 } as const;
-  const [voted = ''] = lines(struck([])).filter((line) => line.includes('durable p2'));
+  const [voted = ''] = lines(runWithFaults([])).filter((line) => line.includes('durable p2'));
   const at = Number.parseFloat(voted);
 
   test('stops a node that is up, and takes its time', () => {
-    const result = struck([{ ...requested, node: 'coordinator' }]);
-    const own = lines(result).filter((line) => /(crash|restart) coordinator/.test(line));
-    expect(own.map((line) => Number.parseFloat(line))).toEqual([at, at + 50]);
+    const result = runWithFaults([{ ...requested, node: 'coordinator' }]);
+    const coordinatorLines = lines(result).filter((line) =>
+      /(crash|restart) coordinator/.test(line),
+    );
+    expect(coordinatorLines.map((line) => Number.parseFloat(line))).toEqual([at, at + 50]);
     expect(outcomes(result)).toEqual([1, 1, 'recovered']);
   });
 
   test('restarts a node that is down', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'crash', node: 'p1', atMs: 12, forMs: 1000 },
       { ...requested, node: 'p1' },
     ]);
-    const [back = ''] = lines(result).filter((line) => line.includes('restart p1'));
-    expect(Number.parseFloat(back)).toBe(at + 50);
+    const [restartLine = ''] = lines(result).filter((line) => line.includes('restart p1'));
+    expect(Number.parseFloat(restartLine)).toBe(at + 50);
   });
 });
 
 test('a crash ends a slowdown only if its cause is in the processes', () => {
   const endOf = (untilCrash: boolean): number =>
-    struck([
+    runWithFaults([
       { fault: 'slow', node: 'p1', handlingMs: 100, untilCrash },
       { fault: 'crash', node: 'p1', atMs: 5, forMs: 2 },
     ]).virtualMs;
   expect(endOf(true)).toBeLessThan(endOf(false));
-  expect(endOf(true)).toBe(struck([{ fault: 'crash', node: 'p1', atMs: 5, forMs: 2 }]).virtualMs);
+  expect(endOf(true)).toBe(
+    runWithFaults([{ fault: 'crash', node: 'p1', atMs: 5, forMs: 2 }]).virtualMs,
+  );
 });
 
 describe('a paused node', () => {
   test('handles nothing, fires no timer and completes no write until it resumes', () => {
     for (const atMs of [3, 12, 17]) {
-      const result = struck([{ fault: 'pause', node: 'p1', atMs, forMs: 400 }]);
-      for (const line of actsOf(result, 'p1')) {
+      const result = runWithFaults([{ fault: 'pause', node: 'p1', atMs, forMs: 400 }]);
+      for (const line of decisionsOf(result, 'p1')) {
         const at = Number.parseFloat(line);
         expect(at <= atMs || at >= atMs + 400, line).toBe(true);
       }
-      expect(actsOf(result, 'p1').some((line) => Number.parseFloat(line) === atMs + 400)).toBe(
+      expect(decisionsOf(result, 'p1').some((line) => Number.parseFloat(line) === atMs + 400)).toBe(
         true,
       );
       expect(result.outcome).toBe('recovered');
@@ -89,33 +93,37 @@ describe('a paused node', () => {
   test('handles its overdue timer and its messages in either order, depending on the seed', () => {
     const first = new Set<string>();
     for (let seed = 0; seed < 30; seed++) {
-      const result = struck([{ fault: 'pause', node: 'p1', atMs: 3, forMs: 400 }], seed);
-      const [act = ''] = actsOf(result, 'p1').filter((line) => line.startsWith('403'));
-      first.add(act.split(' ')[1] ?? '');
+      const result = runWithFaults([{ fault: 'pause', node: 'p1', atMs: 3, forMs: 400 }], seed);
+      const [decisionLine = ''] = decisionsOf(result, 'p1').filter((line) =>
+        line.startsWith('403'),
+      );
+      first.add(decisionLine.split(' ')[1] ?? '');
     }
     expect(first).toEqual(new Set(['deliver', 'fire']));
   });
 
   test('that crashes is no longer paused after its restart', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'pause', node: 'p1', atMs: 3 },
       { fault: 'crash', node: 'p1', atMs: 20, forMs: 30 },
     ]);
     expect(outcomes(result)).toEqual([1, 1, 'recovered']);
-    expect(Math.min(...actsOf(result, 'p1').map(Number.parseFloat))).toBeGreaterThanOrEqual(20);
+    expect(Math.min(...decisionsOf(result, 'p1').map(Number.parseFloat))).toBeGreaterThanOrEqual(
+      20,
+    );
   });
 
   test('is paused until the last of two pauses ends', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'pause', node: 'p1', atMs: 3, forMs: 50 },
       { fault: 'pause', node: 'p1', atMs: 30, forMs: 60 },
     ]);
-    expect(Math.min(...actsOf(result, 'p1').map(Number.parseFloat))).toBe(90);
+    expect(Math.min(...decisionsOf(result, 'p1').map(Number.parseFloat))).toBe(90);
   });
 });
 
 test('a run that ends with a node paused is blocked by that, whatever else it waits for', () => {
-  const result = struck([{ fault: 'pause', node: 'p1', atMs: 12 }]);
+  const result = runWithFaults([{ fault: 'pause', node: 'p1', atMs: 12 }]);
   expect([result.verdict, result.outcome, result.reason]).toEqual([
     'holds',
     'blocked',
@@ -142,12 +150,12 @@ test.each([
 
 describe('a slow node', () => {
   test('takes proportionally longer for its forced writes', () => {
-    const slow = struck([{ fault: 'slow', node: 'p1', factor: 4 }]);
+    const slow = runWithFaults([{ fault: 'slow', node: 'p1', factor: 4 }]);
     expect(lines(slow)).toContain('30 durable p1');
     expect(lines(slow)).toContain('15 durable p2');
-    const disk = struck([{ fault: 'slow-disk', node: 'p1', factor: 4 }]);
+    const disk = runWithFaults([{ fault: 'slow-disk', node: 'p1', factor: 4 }]);
     expect(lines(disk)).toContain('30 durable p1');
-    const both = struck([
+    const both = runWithFaults([
       { fault: 'slow', node: 'p1', factor: 2 },
       { fault: 'slow-disk', node: 'p1', factor: 3 },
     ]);
@@ -155,7 +163,7 @@ describe('a slow node', () => {
   });
 
   test('handles events sequentially, each for the configured time', () => {
-    const result = struck([{ fault: 'slow', node: 'coordinator', handlingMs: 7 }], 1, 3);
+    const result = runWithFaults([{ fault: 'slow', node: 'coordinator', handlingMs: 7 }], 1, 3);
     // The three votes arrive at 32, since the first operation was handled at 7.
     const votes = lines(result).filter((line) => /-> coordinator VOTE/.test(line));
     expect(votes.map(Number.parseFloat)).toEqual([39, 46, 53]);
@@ -163,7 +171,7 @@ describe('a slow node', () => {
   });
 
   test('that crashes while it handles a message does not handle it, and is not busy when back', () => {
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'slow', node: 'p1', handlingMs: 20 },
       { fault: 'crash', node: 'p1', atMs: 15, forMs: 100 },
     ]);
@@ -174,7 +182,7 @@ describe('a slow node', () => {
 
 describe('a clock', () => {
   type Read = { readonly now: number; readonly waited: number };
-  const watch = setup({
+  const clockReader = setup({
     types: { context: {} as { readonly reads: readonly Read[] }, emitted: {} as Effect },
     delays: { tick: 1 },
   }).createMachine({
@@ -201,8 +209,8 @@ describe('a clock', () => {
   const system = defineSystem({
     name: 'clocked',
     nodes: () => ({
-      w: defineProcess({ machine: watch, clock: true, delays: { tick: constant(100) } }),
-      other: defineProcess({ machine: watch, clock: true, delays: { tick: constant(100) } }),
+      w: defineProcess({ machine: clockReader, clock: true, delays: { tick: constant(100) } }),
+      other: defineProcess({ machine: clockReader, clock: true, delays: { tick: constant(100) } }),
     }),
   });
   /** For each firing of the timer: the virtual time, the clock reading and the elapsed time that the machine saw. */
@@ -297,24 +305,24 @@ describe('a clock', () => {
 });
 
 describe('a crash point of any kind', () => {
-  const dies = (
-    any: 'send' | 'receive' | 'write' | 'decision',
+  const crashAt = (
+    trigger: 'send' | 'receive' | 'write' | 'decision',
     moment: 'before' | 'after',
     nth = 1,
   ) =>
-    lines(struck([{ fault: 'crash', node: 'p1', point: { moment, nth, any } }])).filter((line) =>
-      line.includes('crash'),
-    );
+    lines(
+      runWithFaults([{ fault: 'crash', node: 'p1', point: { moment, nth, any: trigger } }]),
+    ).filter((line) => line.includes('crash'));
 
   test('counts sends, receives, writes or decisions of the node, whatever their names', () => {
-    expect(dies('send', 'before')).toEqual(['15 durable p1, crash after 0']);
-    expect(dies('send', 'after')).toEqual(['15 crash p1']);
-    expect(dies('receive', 'before', 2)).toEqual(['40 crash p1']);
-    expect(dies('write', 'before')).toEqual(['10 choose p1 CAN_COMMIT, crash after 0']);
-    expect(dies('write', 'after')).toEqual(['15 durable p1, crash after 0']);
-    expect(dies('decision', 'before', 1)).toEqual(['10 crash p1']);
-    expect(dies('decision', 'after', 3)).toEqual(['15 crash p1']);
-    expect(dies('decision', 'before', 99)).toEqual([]);
+    expect(crashAt('send', 'before')).toEqual(['15 durable p1, crash after 0']);
+    expect(crashAt('send', 'after')).toEqual(['15 crash p1']);
+    expect(crashAt('receive', 'before', 2)).toEqual(['40 crash p1']);
+    expect(crashAt('write', 'before')).toEqual(['10 choose p1 CAN_COMMIT, crash after 0']);
+    expect(crashAt('write', 'after')).toEqual(['15 durable p1, crash after 0']);
+    expect(crashAt('decision', 'before', 1)).toEqual(['10 crash p1']);
+    expect(crashAt('decision', 'after', 3)).toEqual(['15 crash p1']);
+    expect(crashAt('decision', 'before', 99)).toEqual([]);
   });
 });
 
@@ -327,7 +335,7 @@ describe('several crash points of one node', () => {
   });
 
   test('all trigger, each in its turn', () => {
-    const result = struck([at(1, 'COMMIT', 50), at(2, 'COMMIT')]);
+    const result = runWithFaults([at(1, 'COMMIT', 50), at(2, 'COMMIT')]);
     const crashes = lines(result).filter((line) => line.includes('crash'));
     expect(crashes).toHaveLength(2);
     expect(crashes[0]).toBe('30 durable coordinator, crash after 0');
@@ -342,13 +350,13 @@ describe('several crash points of one node', () => {
   });
 
   test('trigger in the order in which the points are reached, whatever the order of the schedule', () => {
-    const one = struck([at(2, 'COMMIT', 50), at(1, 'PREPARE', 50)]);
-    const other = struck([at(1, 'PREPARE', 50), at(2, 'COMMIT', 50)]);
+    const one = runWithFaults([at(2, 'COMMIT', 50), at(1, 'PREPARE', 50)]);
+    const other = runWithFaults([at(1, 'PREPARE', 50), at(2, 'COMMIT', 50)]);
     expect(lines(one)).toEqual(lines(other));
   });
 
   test('count only effects that happened, not a send that the first crash prevented', () => {
-    const result = struck([at(1, 'commit', 20), at(1, 'COMMIT')]);
+    const result = runWithFaults([at(1, 'commit', 20), at(1, 'COMMIT')]);
     // The coordinator crashes before its commit record and presumes abort, so no COMMIT is ever sent.
     expect(result.unreached.map(({ point }) => point?.message)).toEqual(['COMMIT']);
   });
@@ -359,7 +367,7 @@ describe('the unforced records that survive a crash', () => {
   const tails = (tail: 'drawn' | 'lost' | 'kept' | 'torn'): Set<number> => {
     const found = new Set<number>();
     for (let seed = 0; seed < 20; seed++)
-      for (const { decision } of struck(
+      for (const { decision } of runWithFaults(
         [{ fault: 'crash', node: 'coordinator', point, forMs: 50, tail }],
         seed,
       ).trace)
@@ -384,15 +392,15 @@ describe('healing', () => {
   ];
 
   test('ends all active faults, so a blocked system recovers', () => {
-    expect(struck(hostile).outcome).toBe('blocked');
-    const result = struck([...hostile, { fault: 'heal', atMs: 700 }]);
+    expect(runWithFaults(hostile).outcome).toBe('blocked');
+    const result = runWithFaults([...hostile, { fault: 'heal', atMs: 700 }]);
     expect(outcomes(result)).toEqual([1, 1, 'recovered']);
     expect(result.virtualMs).toBeLessThan(1500);
   });
 
   test('cancels all future faults and crash points', () => {
     const point = { moment: 'before', nth: 1, message: 'ACK' } as const;
-    const result = struck([
+    const result = runWithFaults([
       { fault: 'heal', atMs: 5 },
       { fault: 'crash', node: 'p1', atMs: 12 },
       { fault: 'crash', node: 'p2', point },
@@ -403,11 +411,11 @@ describe('healing', () => {
 
   test('of some nodes leaves the faults of the others and of their links in place', () => {
     const core: Fault = { fault: 'heal', atMs: 700, nodes: ['p1', 'p2'] };
-    const result = struck([...hostile, core]);
+    const result = runWithFaults([...hostile, core]);
     expect(outcomes(result)).toEqual([1, 0, 'blocked']);
-    const mended = result.trace.flatMap(({ decision }) =>
+    const healed = result.trace.flatMap(({ decision }) =>
       decision.type === 'mend' ? (decision.links ?? []) : [],
     );
-    expect(mended.map((link) => link.join('>')).sort()).toEqual(['p1>p2', 'p2>p1']);
+    expect(healed.map((link) => link.join('>')).sort()).toEqual(['p1>p2', 'p2>p1']);
   });
 });

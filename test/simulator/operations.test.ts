@@ -52,7 +52,7 @@ const server = setup({
   on: { ASK: { actions: emit(({ event }) => send(event.from, { type: 'ANSWER' })) } },
 });
 
-const lookingUp = defineSystem({
+const lookupSystem = defineSystem({
   name: 'looking-up',
   parameters: { clients: 2, lookUps: 5 },
   nodes: ({ clients, lookUps }) => ({
@@ -68,15 +68,15 @@ const lookingUp = defineSystem({
 });
 
 /** Messages take 10 ms, so a lookup takes 20 ms. The think time between lookups is 50 ms. */
-const runLookups = (faults: Schedule, more: object = {}): Metrics =>
-  run(lookingUp, {
+const runLookups = (faults: Schedule, overrides: object = {}): Metrics =>
+  run(lookupSystem, {
     seed: 1,
     latency: constant(10),
     think: constant(50),
     horizonMs: 1000,
     answerWithinMs: 200,
     faults,
-    ...more,
+    ...overrides,
   }).metrics;
 
 describe('operations', () => {
@@ -159,15 +159,15 @@ describe('operations', () => {
   });
 
   test('reject an invalid time limit', () => {
-    for (const answerWithinMs of [0, -1, Number.NaN])
-      expect(() => runLookups([], { answerWithinMs })).toThrow(UserError);
+    for (const deadlineMs of [0, -1, Number.NaN])
+      expect(() => runLookups([], { answerWithinMs: deadlineMs })).toThrow(UserError);
   });
 });
 
 describe('memory', () => {
-  const leaves = (value: unknown): number =>
+  const countLeaves = (value: unknown): number =>
     typeof value === 'object' && value !== null
-      ? Object.values(value).reduce((sum: number, item) => sum + leaves(item), 0)
+      ? Object.values(value).reduce((sum: number, item) => sum + countLeaves(item), 0)
       : 1;
 
   test('does not grow with the run: a hundred times the operations need as many metrics', () => {
@@ -180,6 +180,6 @@ describe('memory', () => {
       });
     const [few, many] = [requested(20), requested(2000)];
     expect(many.operations.returned).toBe(4000);
-    expect(leaves(many)).toBe(leaves(few));
+    expect(countLeaves(many)).toBe(countLeaves(few));
   });
 });

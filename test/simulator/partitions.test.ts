@@ -40,8 +40,8 @@ function shape(nodes: number, choice: LinkChoice, draws: readonly number[] = [0]
   });
   const cut = new Set(links.map((link) => link.join('>')));
   const ids = instance.nodes.map(({ id }) => id);
-  const heardBy = (to: string) => ids.filter((from) => !cut.has(`${from}>${to}`));
-  return { ids, cut, heardBy, drawn };
+  const sendersTo = (to: string) => ids.filter((from) => !cut.has(`${from}>${to}`));
+  return { ids, cut, heardBy: sendersTo, drawn };
 }
 
 const count = fc.integer({ min: 1, max: 9 });
@@ -142,8 +142,11 @@ describe('groups with a direction', () => {
 });
 
 /** 10 ms a message, 5 ms a forced write: PREPARE arrives at 10, the votes at 25, COMMIT at 40. */
-const struck = (faults: Schedule, which = twoPhaseCommit as typeof twoPhaseCommit): Run => {
-  const result = run(which, {
+const runWithFaults = (
+  faults: Schedule,
+  baseSystem = twoPhaseCommit as typeof twoPhaseCommit,
+): Run => {
+  const result = run(baseSystem, {
     seed: 1,
     latency: constant(10),
     forceLatency: constant(5),
@@ -151,7 +154,7 @@ const struck = (faults: Schedule, which = twoPhaseCommit as typeof twoPhaseCommi
     parameters: { votes: 'yes', participants: 2 },
     trace: true,
   });
-  expect(replay(which, runFileOf(result)).same).toBe(true);
+  expect(replay(baseSystem, runFileOf(result)).same).toBe(true);
   return result;
 };
 const times = ({ trace }: Run, requested: (decision: Decision) => boolean): number[] =>
@@ -160,11 +163,11 @@ const delivered = (type: string, to: string) => (decision: Decision) =>
   decision.type === 'deliver' && decision.message.type === type && decision.to === to;
 
 describe('held links', () => {
-  const held = (fields: Partial<Fault>): Fault =>
+  const holdFault = (fields: Partial<Fault>): Fault =>
     ({ fault: 'hold', links: [['coordinator', 'p1']] as LinkList, ...fields }) as Fault;
 
   test('keep what arrives, and deliver it when the fault ends', () => {
-    const result = struck([held({ atMs: 0, forMs: 33 })]);
+    const result = runWithFaults([holdFault({ atMs: 0, forMs: 33 })]);
     expect(times(result, delivered('PREPARE', 'p1'))).toEqual([33]);
     expect(times(result, delivered('PREPARE', 'p2'))).toEqual([10]);
     expect(result.metrics.messages.dropped).toBe(0);
@@ -172,13 +175,16 @@ describe('held links', () => {
   });
 
   test('that another fault holds too stay held', () => {
-    const result = struck([held({ atMs: 0, forMs: 33 }), held({ atMs: 20, forMs: 30 })]);
+    const result = runWithFaults([
+      holdFault({ atMs: 0, forMs: 33 }),
+      holdFault({ atMs: 20, forMs: 30 }),
+    ]);
     expect(times(result, delivered('PREPARE', 'p1'))).toEqual([50]);
   });
 
   test('deliver in the order of arrival on a network of queues', () => {
     const fifo = variant(twoPhaseCommit, 'fifo', { network: { order: 'fifo' } });
-    const result = struck([held({ atMs: 5, forMs: 300 })], fifo);
+    const result = runWithFaults([holdFault({ atMs: 5, forMs: 300 })], fifo);
     const types = result.trace.flatMap(({ decision }) =>
       decision.type === 'deliver' && decision.to === 'p1' ? [decision.message.type] : [],
     );
@@ -189,7 +195,7 @@ describe('held links', () => {
   });
 
   test('forever leave the message in flight', () => {
-    const result = struck([held({ atMs: 0 })]);
+    const result = runWithFaults([holdFault({ atMs: 0 })]);
     expect(result.end.inFlight.some(({ to }) => to === 'p1')).toBe(true);
   });
 });
@@ -197,18 +203,22 @@ describe('held links', () => {
 describe('a fault that repeats', () => {
   test('occurs the configured number of times, with equal duration and spacing', () => {
     const repeat = { everyMs: 40, times: 4 };
-    const result = struck([{ fault: 'partition', groups: [['p1']], atMs: 3, forMs: 7, repeat }]);
+    const result = runWithFaults([
+      { fault: 'partition', groups: [['p1']], atMs: 3, forMs: 7, repeat },
+    ]);
     const cuts = times(result, ({ type }) => type === 'cut');
-    const mends = times(result, ({ type }) => type === 'mend');
+    const heals = times(result, ({ type }) => type === 'mend');
     expect(cuts.slice(0, 4)).toEqual([3, 43, 83, 123].slice(0, cuts.length));
-    expect(mends).toEqual(cuts.slice(0, mends.length).map((at) => at + 7));
+    expect(heals).toEqual(cuts.slice(0, heals.length).map((at) => at + 7));
     expect(cuts.length).toBeGreaterThan(2);
   });
 });
 
 describe('loss over some links', () => {
   test('affects only those links', () => {
-    const result = struck([{ fault: 'loss', probability: 1, links: [['p1', 'coordinator']] }]);
+    const result = runWithFaults([
+      { fault: 'loss', probability: 1, links: [['p1', 'coordinator']] },
+    ]);
     for (const { decision } of result.trace)
       if (decision.type === 'drop')
         expect([decision.from, decision.to]).toEqual(['p1', 'coordinator']);
@@ -218,8 +228,10 @@ describe('loss over some links', () => {
 
 describe('a delay', () => {
   test('slows the messages sent meanwhile, and changes no other random sample', () => {
-    const by = { kind: 'constant', ms: 4 } as const;
-    const result = struck([{ fault: 'delay', by, links: [['coordinator', 'p1']], forMs: 5 }]);
+    const extraDelay = { kind: 'constant', ms: 4 } as const;
+    const result = runWithFaults([
+      { fault: 'delay', by: extraDelay, links: [['coordinator', 'p1']], forMs: 5 },
+    ]);
     expect(times(result, delivered('PREPARE', 'p1'))).toEqual([14]);
     expect(times(result, delivered('PREPARE', 'p2'))).toEqual([10]);
     expect(times(result, delivered('COMMIT', 'p1'))).toEqual(

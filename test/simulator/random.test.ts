@@ -29,12 +29,12 @@ describe('streams', () => {
   test('do not depend on what other streams draw', () => {
     const alone = draws(1, 'a->b', 50);
     const streams = streamsOf(1);
-    const among = Array.from({ length: 50 }, (_, i) => {
+    const interleaved = Array.from({ length: 50 }, (_, i) => {
       for (let k = 0; k < i % 4; k++) streams.draw('latency', 'b->a');
       if (i % 7 === 0) streams.draw('timer', 'a->b');
       return streams.draw('latency', 'a->b');
     });
-    expect(among).toEqual(alone);
+    expect(interleaved).toEqual(alone);
   });
 
   test('of adjacent seeds and names are uncorrelated', () => {
@@ -105,7 +105,7 @@ describe('durations', () => {
 });
 
 describe('wrong input', () => {
-  const wrong: readonly (readonly [() => unknown, RegExp])[] = [
+  const invalidCases: readonly (readonly [() => unknown, RegExp])[] = [
     [() => constant(-1), /constant\(-1\): the delay is -1; it must be .*zero or more/],
     [() => constant(Number.NaN), /the delay is NaN/],
     [() => uniform(5, 2), /uniform\(5, 2\): the maximum is 2; it must be at least the minimum, 5/],
@@ -116,7 +116,7 @@ describe('wrong input', () => {
     [() => validateSeed(undefined), /the seed is undefined/],
   ];
   test('gives a one-line error', () => {
-    for (const [action, sentence] of wrong) expect(action).toThrow(sentence);
+    for (const [action, sentence] of invalidCases) expect(action).toThrow(sentence);
   });
 
   test('and distributions have a text description', () => {

@@ -36,8 +36,8 @@ test('goodput leaves out what comes too late', () => {
 });
 
 test('with an unknown metric are rejected, with the nearest name', () => {
-  const requested = (of: string) => () =>
-    run(withRatios({ bad: { of, per: 'operations.arrived' } }), { seed: 1, ...short });
+  const requested = (metric: string) => () =>
+    run(withRatios({ bad: { of: metric, per: 'operations.arrived' } }), { seed: 1, ...short });
   expect(requested('operations.arived')).toThrow(
     'ratio "bad": "operations.arived" is not a metric of a run; did you mean "arrived"?',
   );

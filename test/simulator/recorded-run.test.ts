@@ -16,7 +16,7 @@ import { assign, emit, setup } from 'xstate';
  * A caller sends two requests. The callee counts them in its context, in the representation given by `first` and
  * `next`.
  */
-function counting<T>(first: T, next: (count: T) => T, record = 'called') {
+function countingSystem<T>(first: T, next: (count: T) => T, record = 'called') {
   const types = { events: {} as { readonly type: string }, emitted: {} as Effect };
   const caller = setup({ types }).createMachine({
     initial: 'first',
@@ -54,8 +54,8 @@ function counting<T>(first: T, next: (count: T) => T, record = 'called') {
   });
 }
 
-const asNumber = counting(0, (count) => count + 1);
-const asList = counting<readonly string[]>([], (count) => [...count, 'call']);
+const asNumber = countingSystem(0, (count) => count + 1);
+const asList = countingSystem<readonly string[]>([], (count) => [...count, 'call']);
 
 describe('a run that was recorded before a context changed its structure', () => {
   const faults = [{ fault: 'delay', by: { kind: 'constant', ms: 3 } }] as const;
@@ -71,7 +71,7 @@ describe('a run that was recorded before a context changed its structure', () =>
   });
 
   test('differs if the system writes something else', () => {
-    const other = counting(0, (count) => count + 1, 'asked');
+    const other = countingSystem(0, (count) => count + 1, 'asked');
     expect(replay(other, file).same).toBe(false);
   });
 });

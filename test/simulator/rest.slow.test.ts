@@ -14,7 +14,7 @@ import { readWorkflow } from '../../src/workflows/index.ts';
 
 const day = 24 * 3600 * 1000;
 
-const asker = createMachine({
+const requester = createMachine({
   initial: 'waiting',
   states: {
     waiting: {
@@ -31,20 +31,20 @@ const payment = (endsAtRest: boolean, horizonMs: number) =>
   defineSystem({
     name: 'payment',
     nodes: () => ({
-      shop: defineProcess({ machine: asker }),
+      shop: defineProcess({ machine: requester }),
       bank: defineProcess({ machine: bank }),
     }),
     settled: ({ processes }) => processes.shop.in('paid'),
     scenarios: { usual: { description: 'A payment.', horizonMs, endsAtRest } },
   });
 
-const dead: Fault = { fault: 'crash', node: 'bank', atMs: 0 };
+const bankCrash: Fault = { fault: 'crash', node: 'bank', atMs: 0 };
 
 test('a client that retries a crashed server forever does not keep a run going', () => {
-  const { outcome, virtualMs } = run(payment(true, 400 * day), { seed: 1, faults: [dead] });
+  const { outcome, virtualMs } = run(payment(true, 400 * day), { seed: 1, faults: [bankCrash] });
   expect(outcome).toBe('unknown');
   expect(virtualMs).toBeLessThan(100_000);
-  const full = run(payment(false, day / 100), { seed: 1, faults: [dead] });
+  const full = run(payment(false, day / 100), { seed: 1, faults: [bankCrash] });
   expect([full.outcome, full.virtualMs]).toEqual(['unknown', day / 100]);
 });
 
@@ -56,8 +56,8 @@ test('nor does a client that is cut off for good', () => {
 
 test.each<[string, Schedule]>([
   ['a partition that ends after an hour', [{ ...cut, forMs: day / 24 } as Fault]],
-  ['a crash that ends after an hour', [{ ...dead, forMs: day / 24 } as Fault]],
-  ['a restart after an hour', [dead, { fault: 'restart', node: 'bank', atMs: day / 24 }]],
+  ['a crash that ends after an hour', [{ ...bankCrash, forMs: day / 24 } as Fault]],
+  ['a restart after an hour', [bankCrash, { fault: 'restart', node: 'bank', atMs: day / 24 }]],
 ])('%s is awaited', (_, faults) => {
   const { outcome, virtualMs } = run(payment(true, 400 * day), { seed: 1, faults });
   expect(outcome).toBe('recovered');
@@ -66,23 +66,23 @@ test.each<[string, Schedule]>([
 
 test('a crash at a point that only a repetition reaches is awaited', () => {
   const point = { moment: 'before', nth: 500, message: 'PAY' } as const;
-  const faults: Schedule = [dead, { fault: 'crash', node: 'shop', point }];
+  const faults: Schedule = [bankCrash, { fault: 'crash', node: 'shop', point }];
   const { unreached, metrics } = run(payment(true, 400 * day), { seed: 1, faults });
   expect([unreached, metrics.crashes]).toEqual([[], 2]);
 });
 
 test('after an orchestrator crash at any point, an early end gives the same workflow state as a long run', () => {
-  const task = (name: string, more: object) => ({ Type: 'Task', Resource: name, ...more });
+  const task = (name: string, fields: object) => ({ Type: 'Task', Resource: name, ...fields });
   const States = { Reserve: task('a', { Next: 'Charge' }), Charge: task('b', { End: true }) };
   const definition = readWorkflow(JSON.stringify({ StartAt: 'Reserve', States }), 'test');
   const system = executedWorkflow(definition, 'test');
-  const defaultValue = { description: 'For two hours.', horizonMs: day / 12 };
-  const patient = { ...system, scenarios: { usual: defaultValue } } as typeof system;
+  const longScenario = { description: 'For two hours.', horizonMs: day / 12 };
+  const longHorizon = { ...system, scenarios: { usual: longScenario } } as typeof system;
   for (let nth = 1; nth <= 8; nth++) {
     const point = { moment: 'before', nth, any: 'decision' } as const;
     const faults: Schedule = [{ fault: 'crash', node: 'orchestrator', point }];
     const options = { seed: nth, parameters: { engine: 'central' }, faults };
-    const [short, long] = [run(system, options), run(patient, options)];
+    const [short, long] = [run(system, options), run(longHorizon, options)];
     const text = ({ outcome, verdict, end }: typeof short) => [
       outcome,
       verdict,

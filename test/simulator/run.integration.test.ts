@@ -32,7 +32,7 @@ const text = ({ from, to, message }: { from: string; to: string; message: object
   `${from} ${to} ${JSON.stringify(message)}`;
 
 /** A copy, so that no cache keyed by the first run's objects applies. */
-const anew = (entries: readonly TraceEntry[]): TraceEntry['decision'][] =>
+const copyDecisions = (entries: readonly TraceEntry[]): TraceEntry['decision'][] =>
   entries.map(({ decision }) => structuredClone(decision));
 
 describe('a run', () => {
@@ -70,14 +70,14 @@ describe('a run', () => {
       fc.property(seed, schedule, (seed, faults) => {
         const result = traced(seed, faults);
         let { state } = initialState(instance);
-        for (const decision of anew(result.trace)) {
+        for (const decision of copyDecisions(result.trace)) {
           ({ state } = apply(instance, state, decision));
           decisions++;
         }
         expect(stateDigest(instance, state)).toBe(result.stateDigest);
-        const again = replay(twoPhaseCommit, JSON.parse(JSON.stringify(runFileOf(result))));
-        expect(again.same).toBe(true);
-        expect(again.trace.map(({ effects }) => effects.length)).toEqual(
+        const replayed = replay(twoPhaseCommit, JSON.parse(JSON.stringify(runFileOf(result))));
+        expect(replayed.same).toBe(true);
+        expect(replayed.trace.map(({ effects }) => effects.length)).toEqual(
           result.trace.map(({ effects }) => effects.length),
         );
       }),
@@ -92,8 +92,8 @@ describe('a run', () => {
       fc.property(seed, schedule, (seed, faults) => {
         const result = traced(seed, faults);
         const inFlight = new Map<string, number>();
-        const change = (key: string, by: number): void => {
-          inFlight.set(key, (inFlight.get(key) ?? 0) + by);
+        const change = (key: string, delta: number): void => {
+          inFlight.set(key, (inFlight.get(key) ?? 0) + delta);
         };
         const sends = (effects: readonly Executed[]): void => {
           for (const effect of effects)
@@ -106,8 +106,8 @@ describe('a run', () => {
               0,
             );
             if (decision.type === 'drop') expect(decision.cause).toMatch(/^(loss|cut|down)$/);
-            const stays = decision.type === 'deliver' && decision.duplicate === true;
-            if (!stays) change(text(decision), -1);
+            const isDuplicate = decision.type === 'deliver' && decision.duplicate === true;
+            if (!isDuplicate) change(text(decision), -1);
           }
           sends(effects);
         }
@@ -163,7 +163,7 @@ describe('a fault that is added', () => {
     );
 
   const later = { atMs: 100_000 } as const;
-  const never: Schedule = [
+  const unreachedFaults: Schedule = [
     { fault: 'crash', node: 'p1', point: { moment: 'before', nth: 9, message: 'PREPARE' } },
     { fault: 'loss', probability: 0, atMs: 0 },
     { fault: 'loss', probability: 1, links: [['p1', 'p2']], atMs: 0 },
@@ -189,11 +189,11 @@ describe('a fault that is added', () => {
   ];
 
   test('is tested for every kind of fault', () => {
-    expect(new Set(never.map(({ fault }) => fault))).toEqual(new Set(faultKinds));
+    expect(new Set(unreachedFaults.map(({ fault }) => fault))).toEqual(new Set(faultKinds));
   });
 
   test('and never triggers changes nothing', () => {
-    for (const fault of never)
+    for (const fault of unreachedFaults)
       for (let seed = 0; seed < 20; seed++)
         expect(traced(seed, [fault]).digest, fault.fault).toBe(traced(seed, []).digest);
   });
@@ -211,9 +211,9 @@ describe('a fault that is added', () => {
     for (let seed = 0; seed < 20; seed++) {
       const faultFree = arrivals(traced(seed, []));
       // A loss fault that drops nothing draws only from its own random streams.
-      const rolled = traced(seed, [{ fault: 'loss', probability: 1e-9, atMs: 0 }]);
-      expect(arrivals(rolled)).toEqual(faultFree);
-      expect(rolled.digest).not.toBe(traced(seed, []).digest);
+      const withRareLoss = traced(seed, [{ fault: 'loss', probability: 1e-9, atMs: 0 }]);
+      expect(arrivals(withRareLoss)).toEqual(faultFree);
+      expect(withRareLoss.digest).not.toBe(traced(seed, []).digest);
       // A crash at 40 ms leaves everything before it as it was.
       const crashed = traced(seed, [{ fault: 'crash', node: 'p3', atMs: 40 }]);
       const early = (lines: readonly string[]): string[] =>

@@ -35,10 +35,10 @@ const point: fc.Arbitrary<CrashPoint> = fc.oneof(
 
 const pair = fc.tuple(node, node).filter(([a, b]) => a !== b);
 const links = fc.uniqueArray(pair, { minLength: 1, maxLength: 4, selector: String });
-const some = fc.uniqueArray(node, { minLength: 1, maxLength: 3 });
+const nodeSubset = fc.uniqueArray(node, { minLength: 1, maxLength: 3 });
 const choice: fc.Arbitrary<LinkChoice> = fc.oneof(
   records<LinkChoice>(
-    { groups: some.map((group) => [group]) },
+    { groups: nodeSubset.map((group) => [group]) },
     { direction: fc.constantFrom('out', 'in') },
   ),
   records<LinkChoice>({ links }),
@@ -93,7 +93,7 @@ const plain: fc.Arbitrary<Fault> = fc.oneof(
   records<Fault & { fault: 'read-error' }>({ fault: fc.constant('read-error'), node }, span),
   fc
     .tuple(fc.constantFrom('partition', 'hold'), choice, records({}, span))
-    .map(([fault, chosen, when]) => ({ fault, ...chosen, ...when }) as Fault),
+    .map(([fault, chosen, timing]) => ({ fault, ...chosen, ...timing }) as Fault),
   records<Fault & { fault: 'loss' }>(
     { fault: fc.constantFrom('loss', 'duplication'), probability: fc.nat(8).map((p) => p / 10) },
     { links, ...span },
@@ -112,7 +112,7 @@ const plain: fc.Arbitrary<Fault> = fc.oneof(
     },
     { links, ...span },
   ),
-  records<Fault & { fault: 'heal' }>({ fault: fc.constant('heal') }, { atMs, nodes: some }),
+  records<Fault & { fault: 'heal' }>({ fault: fc.constant('heal') }, { atMs, nodes: nodeSubset }),
 );
 
 /** A fault that ends may repeat. */

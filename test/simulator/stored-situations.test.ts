@@ -5,21 +5,21 @@ import { twoPhaseCommit } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
 import { runWorkload } from './loop-workshop.ts';
 
-const place = (value: unknown) => ({ readInput: async () => JSON.stringify(value) });
+const ioWith = (value: unknown) => ({ readInput: async () => JSON.stringify(value) });
 
 describe('a fault', () => {
   const point = { moment: 'before', nth: 1, message: 'PREPARE' } as const;
   const cut = { fault: 'partition', groups: [['p1']], forMs: 1 } as const;
   const repeat = { everyMs: 5, times: 2 } as const;
-  const accepted = (fault: object) =>
+  const runWithFault = (fault: object) =>
     run(twoPhaseCommit, { seed: 1, faults: [fault as Fault], horizonMs: 1 });
 
   test.each([
     { fault: 'crash', node: 'p1', point },
     { ...cut, repeat },
   ])('%j is legal in a run and in a file', async (fault) => {
-    expect(accepted(fault).faults).toEqual([fault]);
-    expect(await readSchedule('-', place([fault]))).toEqual([fault]);
+    expect(runWithFault(fault).faults).toEqual([fault]);
+    expect(await readSchedule('-', ioWith([fault]))).toEqual([fault]);
   });
 
   test.each([
@@ -35,8 +35,8 @@ describe('a fault', () => {
     ['a slow node that is not slow', { fault: 'slow', node: 'p1' }],
     ['a text', 'crash'],
   ])('with an invalid %s is rejected by both, with the same message', async (_, fault) => {
-    const inRun = messageOf(() => accepted(fault as object));
-    await expect(readSchedule('-', place([fault]))).rejects.toThrow(`standard input: ${inRun}`);
+    const runError = messageOf(() => runWithFault(fault as object));
+    await expect(readSchedule('-', ioWith([fault]))).rejects.toThrow(`standard input: ${runError}`);
   });
 });
 
@@ -53,8 +53,8 @@ describe('a loop', () => {
     ],
     ['an empty name', { ...open, name: '' }],
   ])('with %s is rejected by both, in the same words', async (_, loop) => {
-    const inRun = messageOf(() => runWorkload([loop] as unknown as Loops));
-    await expect(readWorkload('-', place([loop]))).rejects.toThrow(`standard input: ${inRun}`);
+    const runError = messageOf(() => runWorkload([loop] as unknown as Loops));
+    await expect(readWorkload('-', ioWith([loop]))).rejects.toThrow(`standard input: ${runError}`);
   });
 });
 

@@ -23,13 +23,13 @@ const machine = setup({ types: { context: {}, input: {} as object } }).createMac
   initial: 'here',
   states: { here: {} },
 });
-const sound = defineSystem({
+const baseSystem = defineSystem({
   name: 'sound',
   nodes: () => replicate('n', 3, () => defineProcess({ machine, input: {}, recover: () => ({}) })),
   network: { loss: true, duplication: true },
 });
 /** A variant whose scope declares failed writes, lost forces and disk losses. */
-const hardened = variant(sound, 'hardened', {
+const hardened = variant(baseSystem, 'hardened', {
   scope: { failedWrites: 1, lostForces: 1, diskLosses: 1 },
 });
 const profiles = (system: AnySystem, seeds = 300): readonly Profile[] =>
@@ -67,10 +67,10 @@ describe('a profile', () => {
   });
 
   test('ends its fault phase with healing, leaves time to recover, and lets no fault flap', () => {
-    for (const { faults, horizonMs } of profiles(sound)) {
-      const healing = faults.at(-1);
-      expect(healing?.fault).toBe('heal');
-      const healedMs = healing?.fault === 'heal' ? (healing.atMs ?? 0) : 0;
+    for (const { faults, horizonMs } of profiles(baseSystem)) {
+      const healFault = faults.at(-1);
+      expect(healFault?.fault).toBe('heal');
+      const healedMs = healFault?.fault === 'heal' ? (healFault.atMs ?? 0) : 0;
       expect(horizonMs - healedMs).toBeGreaterThanOrEqual(3000);
       for (const fault of faults.slice(0, -1)) {
         expect('atMs' in fault ? (fault.atMs ?? 0) : 0).toBeLessThan(healedMs);
@@ -81,7 +81,7 @@ describe('a profile', () => {
   });
 
   test('leaves twenty times the initial value of a delay that depends on the context', () => {
-    const patient = setup({
+    const waitingMachine = setup({
       types: { context: {} as { round: number }, input: {} as { round: number } },
       delays: { patience: 1 },
     }).createMachine({
@@ -89,35 +89,35 @@ describe('a profile', () => {
       initial: 'waiting',
       states: { waiting: { after: { patience: 'done' } }, done: {} },
     });
-    const waits = (round: number) =>
+    const waitingSystem = (round: number) =>
       defineSystem({
         name: 'waits',
         nodes: () => ({
           one: defineProcess({
-            machine: patient,
+            machine: waitingMachine,
             input: { round },
             delays: { patience: ({ context }) => constant(500 * 2 ** context.round) },
           }),
         }),
       });
-    const horizons = [0, 1].map((round) => swarm(waits(round), 1).horizonMs);
+    const horizons = [0, 1].map((round) => swarm(waitingSystem(round), 1).horizonMs);
     expect((horizons[1] as number) - (horizons[0] as number)).toBe(20 * 500);
   });
 
   test('uses a separate random stream for each setting, so adding a kind changes no other', () => {
     // Removing duplication from a system leaves the other faults of its profiles unchanged.
-    const without = variant(sound, 'once', { network: { loss: true } });
+    const without = variant(baseSystem, 'once', { network: { loss: true } });
     for (let seed = 0; seed < 100; seed++) {
       const rest = (system: AnySystem): readonly Fault[] =>
         swarm(system, seed).faults.filter(({ fault }) => fault !== 'duplication');
-      expect(rest(without)).toEqual(rest(sound));
+      expect(rest(without)).toEqual(rest(baseSystem));
     }
   });
 });
 
 describe('the fault model of the system', () => {
   test('limits its faults: without loss no message is lost and no link is cut', () => {
-    const kinds = kindsOf(variant(sound, 'reliable', { network: {} }));
+    const kinds = kindsOf(variant(baseSystem, 'reliable', { network: {} }));
     for (const kind of ['loss', 'partition', 'duplication']) expect(kinds).not.toContain(kind);
     expect(kinds).toContain('hold');
   });
@@ -137,35 +137,35 @@ describe('the fault model of the system', () => {
   });
 
   test('limits its disk faults to those that its scope allows', () => {
-    const ofDisks = ['failed-write', 'read-error', 'lost-force'];
-    for (const kind of ofDisks) {
-      expect(kindsOf(sound)).not.toContain(kind);
+    const diskFaults = ['failed-write', 'read-error', 'lost-force'];
+    for (const kind of diskFaults) {
+      expect(kindsOf(baseSystem)).not.toContain(kind);
       expect(kindsOf(hardened)).toContain(kind);
     }
     const losses = (system: AnySystem): readonly Fault[] =>
       profiles(system).flatMap(({ faults }) =>
         faults.filter((fault) => fault.fault === 'crash' && fault.loseDisk === true),
       );
-    expect(losses(sound)).toEqual([]);
+    expect(losses(baseSystem)).toEqual([]);
     expect(losses(hardened).length).toBeGreaterThan(30);
     // The other random choices are the same with and without these faults.
     const rest = ({ faults }: Profile): readonly Fault[] =>
-      faults.filter((fault) => !ofDisks.includes(fault.fault) && !('loseDisk' in fault));
-    expect(profiles(hardened).map(rest)).toEqual(profiles(sound).map(rest));
+      faults.filter((fault) => !diskFaults.includes(fault.fault) && !('loseDisk' in fault));
+    expect(profiles(hardened).map(rest)).toEqual(profiles(baseSystem).map(rest));
   });
 
   test('limits its timing faults: under synchronous timing there are no slowdowns, delays or clock errors', () => {
-    const kinds = kindsOf(variant(sound, 'timely', { timing: 'synchronous' }));
+    const kinds = kindsOf(variant(baseSystem, 'timely', { timing: 'synchronous' }));
     expect([...kinds].sort()).toEqual(['crash', 'duplication', 'heal', 'loss', 'partition']);
   });
 
   test('limits partial healing: all nodes heal unless the system declares when it may block', () => {
     const cores = (system: AnySystem) =>
       profiles(system).filter(({ faults }) => {
-        const healing = faults.at(-1);
-        return healing?.fault === 'heal' && healing.nodes !== undefined;
+        const healFault = faults.at(-1);
+        return healFault?.fault === 'heal' && healFault.nodes !== undefined;
       }).length;
-    expect(cores(sound)).toBe(0);
+    expect(cores(baseSystem)).toBe(0);
     expect(cores(twoPhaseCommit)).toBeGreaterThan(30);
   });
 });

@@ -6,7 +6,7 @@ import {
   type OpenOperation,
 } from '../../src/simulator/metrics/availability.ts';
 
-interface Asked {
+interface Request {
   readonly client: string;
   readonly from: number;
   /** The time of its response or of its client's next request; undefined if there is neither. */
@@ -14,7 +14,7 @@ interface Asked {
   answered: boolean;
 }
 
-const acts = fc.array(
+const actions = fc.array(
   fc.record({
     after: fc.integer({ min: 0, max: 9 }),
     client: fc.constantFrom('a', 'b', 'c'),
@@ -25,10 +25,10 @@ const acts = fc.array(
 
 test('the shares of time are those of the definition, counted in every microsecond', () => {
   fc.assert(
-    fc.property(acts, fc.integer({ min: 0, max: 12 }), fc.nat(30), (list, limit, rest) => {
+    fc.property(actions, fc.integer({ min: 0, max: 12 }), fc.nat(30), (list, limit, rest) => {
       const waiting = new AvailabilityTracker(limit);
-      const requested: Asked[] = [];
-      const underWay = new Map<string, OpenOperation>();
+      const requested: Request[] = [];
+      const inProgress = new Map<string, OpenOperation>();
       let now = 0;
       for (const { after, client, isAnswer } of list) {
         now += after;
@@ -39,13 +39,13 @@ test('the shares of time are those of the definition, counted in every microseco
           open.to = now;
           open.answered = isAnswer;
         }
-        const under = underWay.get(client);
+        const current = inProgress.get(client);
         // A client's next request abandons the previous one.
-        const inTime = under && waiting.ended(under, now);
+        const inTime = current && waiting.ended(current, now);
         expect(inTime).toBe(open && now - open.from <= limit);
-        underWay.delete(client);
+        inProgress.delete(client);
         if (isAnswer) continue;
-        underWay.set(client, waiting.asked(client, 'x', now));
+        inProgress.set(client, waiting.addOperation(client, 'x', now));
         requested.push({ client, from: now, to: undefined, answered: false });
       }
       const end = now + rest;
@@ -56,8 +56,8 @@ test('the shares of time are those of the definition, counted in every microseco
           (item) => item.client === client && item.from + limit <= t && t < (item.to ?? end),
         );
       const times = Array.from({ length: end }, (_, t) => t);
-      const share = (served: (t: number) => boolean): number =>
-        end === 0 ? 1 : times.filter(served).length / end;
+      const share = (isServed: (t: number) => boolean): number =>
+        end === 0 ? 1 : times.filter(isServed).length / end;
       if (clients.length === 0) expect(waiting.shares(end)).toBeUndefined();
       else {
         const { everyClient, someClient } = waiting.shares(end) ?? {};
@@ -78,7 +78,7 @@ test('the shares of time are those of the definition, counted in every microseco
       const open = requested.filter(({ to }) => to === undefined);
       expect(
         waiting
-          .stillOpen(end)
+          .openOperations(end)
           .map(({ late }) => late)
           .sort(),
       ).toEqual(open.map(({ from }) => from + limit < end).sort());

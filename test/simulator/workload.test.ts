@@ -61,8 +61,8 @@ describe('a workload', () => {
     const file = runFileOf(result);
     const lines = [file.header, ...file.decisions, file.footer];
     const text = lines.map((line) => JSON.stringify(line)).join('\n');
-    const again = replay(tillSystem, parseRunFile(text, 'x'));
-    expect(again).toMatchObject({ same: true, violated: ['no debt'] });
+    const replayed = replay(tillSystem, parseRunFile(text, 'x'));
+    expect(replayed).toMatchObject({ same: true, violated: ['no debt'] });
     const { operations: _, ...header } = file.header;
     expect(() => replay(tillSystem, { ...file, header })).toThrow(
       'the run diverges at decision 1 of 2: "invoke c1 TAKE_OUT" is not possible here: the next operation is PAY_IN',

@@ -26,7 +26,7 @@ describe('the interval of a mean', () => {
   });
 
   /** The share of 2,000 samples whose interval holds the true mean. */
-  const covered = (shrunkBy: number): number => {
+  const coverage = (shrunkBy: number): number => {
     const draw = seedrandom.alea('coverage');
     const normal = (): number =>
       Math.sqrt(-2 * Math.log(1 - draw())) * Math.cos(2 * Math.PI * draw());
@@ -40,8 +40,8 @@ describe('the interval of a mean', () => {
 
   test('covers the true mean in 95 of 100 samples, and one with 1.96 in place of t does not', () => {
     // 2,000 samples: the standard error of the share is 0.5 %.
-    expect(Math.abs(covered(1) - 0.95)).toBeLessThan(0.016);
-    expect(covered(2.571 / 1.96)).toBeLessThan(0.93);
+    expect(Math.abs(coverage(1) - 0.95)).toBeLessThan(0.016);
+    expect(coverage(2.571 / 1.96)).toBeLessThan(0.93);
   });
 });
 
@@ -52,20 +52,20 @@ describe('the interval of a share', () => {
     [15, 148, 0.0624, 0.1605],
     [0, 20, 0, 0.1611],
     [1, 29, 0.0061, 0.1718],
-  ])('%i of %i is the Wilson interval', (count, of, low, high) => {
-    const found = proportionEstimate(count, of);
+  ])('%i of %i is the Wilson interval', (count, total, low, high) => {
+    const found = proportionEstimate(count, total);
     expect(found.low).toBeCloseTo(low, 4);
     expect(found.high).toBeCloseTo(high, 4);
-    expect(found.share).toBe(count / of);
+    expect(found.share).toBe(count / total);
   });
 
   test('stays within 0 and 1, and reaches them where all or none are counted', () => {
-    for (const of of [1, 2, 50])
-      for (let count = 0; count <= of; count++) {
-        const { low, high } = proportionEstimate(count, of);
+    for (const total of [1, 2, 50])
+      for (let count = 0; count <= total; count++) {
+        const { low, high } = proportionEstimate(count, total);
         expect(low).toBeGreaterThanOrEqual(0);
         expect(high).toBeLessThanOrEqual(1);
-        expect([low === 0, high === 1]).toEqual([count === 0, count === of]);
+        expect([low === 0, high === 1]).toEqual([count === 0, count === total]);
       }
   });
 });

@@ -13,7 +13,7 @@ test('every percentile is that of the sorted list, to a thousandth', () => {
   fc.assert(
     fc.property(durations, fc.constantFrom(50, 90, 99, 99.9, 100), (list, percent) => {
       const histogram = hdrHistograms()('durations');
-      for (const us of list) histogram.record(us);
+      for (const durationUs of list) histogram.record(durationUs);
       const sorted = list.toSorted((a, b) => a - b);
       // Nearest rank: the smallest value that at least `percent` % of the values do not exceed.
       const exact = sorted[Math.ceil((percent / 100) * list.length - 1e-9) - 1] ?? 0;
@@ -28,7 +28,7 @@ test('also of very many durations from microseconds to months', () => {
   const draw = seedrandom.alea('durations');
   const list = Array.from({ length: 200_000 }, () => Math.floor(Math.exp(draw() * 30)));
   const histogram = hdrHistograms()('durations');
-  for (const us of list) histogram.record(us);
+  for (const durationUs of list) histogram.record(durationUs);
   list.sort((a, b) => a - b);
   for (const percent of [50, 90, 99, 99.9, 100]) {
     const exact = list[Math.ceil((percent / 100) * list.length - 1e-9) - 1] ?? 0;

@@ -25,7 +25,7 @@ const swarm: ManyOptions = {
 };
 
 /** A property that some commits violate. */
-const rarely = variant(twoPhaseCommit, 'rarely', {
+const rarelyViolated = variant(twoPhaseCommit, 'rarely', {
   properties: [invariant('nobody commits', ({ all }) => !all.some((item) => item.in('committed')))],
 });
 
@@ -34,9 +34,9 @@ describe('slices', () => {
   const slices = new Map<string, Slice>();
   const slice = (from: number, count: number): Slice => {
     const key = `${from}+${count}`;
-    const known = slices.get(key) ?? runSlice(twoPhaseCommit, swarm, from, count);
-    slices.set(key, known);
-    return known;
+    const cached = slices.get(key) ?? runSlice(twoPhaseCommit, swarm, from, count);
+    slices.set(key, cached);
+    return cached;
   };
   const cuts = fc.uniqueArray(fc.constantFrom(8, 13, 20, 27, 39), { maxLength: 4 });
 
@@ -82,8 +82,8 @@ describe('slices', () => {
   });
 
   test('that are incomplete give unknown', () => {
-    const some = summaryOf(twoPhaseCommit, swarm, [slice(14, 7)]);
-    expect(some).toMatchObject({ runs: 7, asked: 40, verdict: 'unknown' });
+    const partial = summaryOf(twoPhaseCommit, swarm, [slice(14, 7)]);
+    expect(partial).toMatchObject({ runs: 7, asked: 40, verdict: 'unknown' });
     expect(full).toMatchObject({ runs: 40, asked: 40, verdict: 'holds' });
   });
 
@@ -109,25 +109,27 @@ describe('the runs', () => {
   });
 
   test('that violate a property are counted, and their seeds lead to them', () => {
-    const { verdict, violations, runs } = runMany(rarely, swarm as never);
+    const { verdict, violations, runs } = runMany(rarelyViolated, swarm as never);
     expect([verdict, runs]).toEqual(['violated', 40]);
     const [violation] = violations;
     expect(violation?.property).toBe('nobody commits');
     expect(violation?.runs.count).toBeGreaterThan(0);
     expect(violation?.runs.count).toBeLessThan(40);
     for (const seed of violation?.seeds ?? [])
-      expect(run(rarely, optionsOfRun(rarely, swarm, seed) as never).verdict).toBe('violated');
+      expect(run(rarelyViolated, optionsOfRun(rarelyViolated, swarm, seed) as never).verdict).toBe(
+        'violated',
+      );
   });
 
   test('average each metric over the runs that have it, and pool distributions over all runs', () => {
     const { figures, distributions } = runMany(twoPhaseCommit, swarm as never);
     const { runs } = runSlice(twoPhaseCommit, swarm, 1, 40);
-    const of = (name: string): number[] =>
+    const valuesOf = (name: string): number[] =>
       runs.map((run) => run.figures[name] ?? null).filter((item) => item !== null);
     const mean = (values: readonly number[]): number =>
       values.reduce((sum, item) => sum + item, 0) / values.length;
-    expect(figures['messages.sent']?.mean).toBeCloseTo(mean(of('messages.sent')), 9);
-    const latencies = of('operations.latency.maxMs');
+    expect(figures['messages.sent']?.mean).toBeCloseTo(mean(valuesOf('messages.sent')), 9);
+    const latencies = valuesOf('operations.latency.maxMs');
     expect(latencies.length).toBeLessThan(40);
     expect(figures['operations.latency.maxMs']?.n).toBe(latencies.length);
     // Each run has one operation, so the latency distribution is the distribution over runs.
@@ -165,29 +167,36 @@ describe('paired comparison', () => {
   });
 
   test('finds the cost of one more participant in each run: four messages and two forced writes', () => {
-    const calm = { preset: 'none' };
+    const faultFree = { preset: 'none' };
     const differences = differencesOf(
-      created({ ...calm, parameters: { participants: 2 } }),
-      created({ ...calm, parameters: { participants: 3 } }),
+      created({ ...faultFree, parameters: { participants: 2 } }),
+      created({ ...faultFree, parameters: { participants: 3 } }),
     );
-    const always = (mean: number) => ({ mean, low: mean, high: mean, min: mean, max: mean, n: 30 });
-    expect(differences['messages.sent']).toEqual(always(4));
-    expect(differences['writes.forced']).toEqual(always(2));
+    const exactEstimate = (mean: number) => ({
+      mean,
+      low: mean,
+      high: mean,
+      min: mean,
+      max: mean,
+      n: 30,
+    });
+    expect(differences['messages.sent']).toEqual(exactEstimate(4));
+    expect(differences['writes.forced']).toEqual(exactEstimate(2));
   });
 
   test('counts a message type that was never sent as zero, and omits metrics that one system lacks', () => {
     const voting = (votes: string) => created({ preset: 'none', parameters: { votes } });
-    const [any, yes] = [voting('any'), voting('yes')];
+    const [anyVotes, yesVotes] = [voting('any'), voting('yes')];
     const commits = (slices: readonly Slice[]): number =>
       slices
         .flatMap(({ runs }) => runs)
         .reduce((sum, { figures }) => sum + (figures['messagesByType.COMMIT.sent'] ?? 0), 0);
-    expect(commits(any)).toBeLessThan(commits(yes));
-    const differences = differencesOf(any, yes);
+    expect(commits(anyVotes)).toBeLessThan(commits(yesVotes));
+    const differences = differencesOf(anyVotes, yesVotes);
     // In some pairs one run aborts and sends no COMMIT. These pairs differ most, so they must be counted.
     expect(differences['messagesByType.COMMIT.sent']).toMatchObject({ n: 30 });
     expect(differences['messagesByType.COMMIT.sent']?.mean).toBeCloseTo(
-      (commits(yes) - commits(any)) / 30,
+      (commits(yesVotes) - commits(anyVotes)) / 30,
       9,
     );
     // A system that never aborts does not have this metric.
@@ -196,12 +205,12 @@ describe('paired comparison', () => {
 
   test('has a narrower interval than an unpaired one, because both systems got the same settings', () => {
     const [one, other] = [created({}), created({ parameters: { cooperative: true } })];
-    const apart = [one, other].map(
+    const unpaired = [one, other].map(
       (slices) => summaryOf(twoPhaseCommit, settings, slices).figures['messages.sent'],
     );
     const width = (low = 0, high = 0): number => high - low;
     const paired = differencesOf(one, other)['messages.sent'];
-    const sum = Math.hypot(...apart.map((figure) => width(figure?.low ?? 0, figure?.high ?? 0)));
+    const sum = Math.hypot(...unpaired.map((figure) => width(figure?.low ?? 0, figure?.high ?? 0)));
     expect(width(paired?.low ?? 0, paired?.high ?? 0)).toBeLessThan(sum);
   });
 });

@@ -9,7 +9,7 @@ import { launchBrowser, newPage } from '../browser.ts';
 import { hasTool } from '../prerequisites.ts';
 import { root } from './sources.ts';
 
-/** The page's script. It does the same as {@link here} does in Node. */
+/** The page's script. It does the same as {@link runInNode} does in Node. */
 const page = `
   import { check, run } from './src/index.ts';
   import { abstractTwoPhaseCommit, twoPhaseCommit } from './src/protocols/index.ts';
@@ -23,7 +23,7 @@ const page = `
   globalThis.outcome = { digests, distinct, verdict, spans, many: JSON.stringify(many) };
 `;
 
-function here() {
+function runInNode() {
   const digests: Record<string, string> = {};
   for (const scenario of Object.keys(twoPhaseCommit.scenarios ?? {}))
     digests[scenario] = run(twoPhaseCommit, { seed: 7, scenario }).digest;
@@ -33,7 +33,7 @@ function here() {
   return { digests, distinct, verdict, spans, many: JSON.stringify(many) };
 }
 
-async function bundled(): Promise<string> {
+async function buildBundle(): Promise<string> {
   const { outputFiles, warnings } = await build({
     stdin: { contents: page, resolveDir: root, loader: 'ts' },
     bundle: true,
@@ -49,7 +49,9 @@ async function bundled(): Promise<string> {
 
 test('a bundle for browsers needs no module of Node', async () => {
   // seedrandom requires Node's crypto only to seed itself, and declares it absent in browsers.
-  expect(await bundled()).not.toMatch(/require\("(?:node:)?(?:fs|path|url|os|child_process)"\)/);
+  expect(await buildBundle()).not.toMatch(
+    /require\("(?:node:)?(?:fs|path|url|os|child_process)"\)/,
+  );
 });
 
 test.runIf(hasTool('chromium'))(
@@ -60,12 +62,12 @@ test.runIf(hasTool('chromium'))(
       const errors: string[] = [];
       const tab = await newPage(browser, errors);
       await tab.setContent('<!doctype html><title>counterpoint</title>');
-      await tab.addScriptTag({ content: await bundled() });
+      await tab.addScriptTag({ content: await buildBundle() });
       const outcome = await tab.evaluate(
         () => (globalThis as unknown as { readonly outcome: unknown }).outcome,
       );
       expect(errors).toEqual([]);
-      expect(outcome).toEqual(here());
+      expect(outcome).toEqual(runInNode());
     } finally {
       await browser.close();
     }

@@ -61,7 +61,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   // The public entry point of the core.
   index: ['model', 'simulator', 'checker', 'histories'],
 };
-const pure = [
+const pureFolders = [
   'model',
   'simulator',
   'checker',
@@ -80,8 +80,8 @@ function layerViolations({ file, imports }: Pick<Source, 'file' | 'imports'>): s
     if (target === undefined) return [];
     if (!target.startsWith('src/')) return [`${file} imports ${target}, outside src`];
     const to = folderOf(target);
-    const isRight = to === from || (allowed[from] ?? []).includes(to);
-    return isRight ? [] : [`${file} imports ${target}: ${from} may not know ${to}`];
+    const isAllowed = to === from || (allowed[from] ?? []).includes(to);
+    return isAllowed ? [] : [`${file} imports ${target}: ${from} may not know ${to}`];
   });
 }
 
@@ -89,16 +89,16 @@ function layerViolations({ file, imports }: Pick<Source, 'file' | 'imports'>): s
 function cyclesOf(all: readonly Source[]): string[] {
   const byFile = new Map(all.map((source) => [source.file, source]));
   const finished = new Set<string>();
-  const circles: string[] = [];
-  const follow = (file: string, path: readonly string[]): void => {
-    if (path.includes(file)) circles.push([...path.slice(path.indexOf(file)), file].join(' -> '));
+  const cycles: string[] = [];
+  const visit = (file: string, path: readonly string[]): void => {
+    if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file].join(' -> '));
     if (path.includes(file) || finished.has(file)) return;
     for (const { file: next } of byFile.get(file)?.imports ?? [])
-      if (next !== undefined && byFile.has(next)) follow(next, [...path, file]);
+      if (next !== undefined && byFile.has(next)) visit(next, [...path, file]);
     finished.add(file);
   };
-  for (const { file } of all) follow(file, []);
-  return circles;
+  for (const { file } of all) visit(file, []);
+  return cycles;
 }
 
 describe('imports', () => {
@@ -142,19 +142,19 @@ describe('imports', () => {
 });
 
 /** The packages that the file loads, transitively, through imports that the compiler does not erase. */
-function packagesBehind(entry: string): Set<string> {
+function transitivePackages(entry: string): Set<string> {
   const packages = new Set<string>();
   const observed = new Set<string>();
-  const follow = (file: string): void => {
+  const visit = (file: string): void => {
     if (observed.has(file)) return;
     observed.add(file);
     for (const { specifier, file: target, isType } of sourceOf(file).imports) {
       if (isType) continue;
       if (target === undefined) packages.add(specifier);
-      else follow(target);
+      else visit(target);
     }
   };
-  follow(entry);
+  visit(entry);
   expect(observed.size).toBeGreaterThan(10);
   return packages;
 }
@@ -175,24 +175,24 @@ describe('every folder of src', () => {
 describe('the pure part', () => {
   test('the core entry point loads nothing but xstate and seedrandom', () => {
     // The core needs only the types of xstate, but a step calls the user's machine.
-    const packages = [...packagesBehind('src/index.ts')];
+    const packages = [...transitivePackages('src/index.ts')];
     expect(packages).toContain('seedrandom');
     for (const name of packages) expect(['seedrandom', 'xstate']).toContain(name);
   });
 
   test('the built-in protocols load no more than that', () => {
     const known = ['seedrandom', 'xstate', 'fast-check'];
-    for (const name of packagesBehind('src/protocols/index.ts')) expect(known).toContain(name);
+    for (const name of transitivePackages('src/protocols/index.ts')) expect(known).toContain(name);
   });
 
   test('statistics load only two further libraries', () => {
     const known = ['seedrandom', 'xstate', 'hdr-histogram-js', 'jstat'];
-    for (const name of packagesBehind('src/statistics/index.ts')) expect(known).toContain(name);
+    for (const name of transitivePackages('src/statistics/index.ts')) expect(known).toContain(name);
   });
 
   test('the folders up to patterns import nothing of Node', () => {
     for (const { file, imports } of sources)
-      if (pure.includes(folderOf(file)))
+      if (pureFolders.includes(folderOf(file)))
         for (const { specifier } of imports)
           expect(specifier, file).not.toMatch(/^(node:|fs$|path$|os$|crypto$|child_process$|url$)/);
   });
@@ -203,7 +203,7 @@ describe('the pure part', () => {
 
   test('the folders up to patterns read no clock, draw no unseeded number and start no timer', () => {
     for (const { file, text } of sources) {
-      if (!pure.includes(folderOf(file)) || file === 'src/model/machine/purity.ts') continue;
+      if (!pureFolders.includes(folderOf(file)) || file === 'src/model/machine/purity.ts') continue;
       expect(codeOf(text).match(impure)?.[0], file).toBeUndefined();
     }
     expect(codeOf(sourceOf('src/model/machine/purity.ts').text)).toMatch(impure);

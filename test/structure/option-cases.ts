@@ -21,7 +21,7 @@ interface OptionCase {
 
 /** Marks a value as user data, whose keys are not validated: the user chooses them, or another function built it. */
 const data = <T>(value: T): T => Object.freeze(value);
-const of = (call: OptionCase['call'], options: object = {}): OptionCase => ({ call, options });
+const caseOf = (call: OptionCase['call'], options: object = {}): OptionCase => ({ call, options });
 
 const { forEach } = patterns;
 const ms = data(core.constant(1));
@@ -45,12 +45,12 @@ const definition = workflows.readWorkflow(
   'done.asl.json',
 );
 
-const yes = () => true;
+const alwaysTrue = () => true;
 const claim = { claimedUnder: { timing: 'asynchronous' } };
 /** A property is validated when a system lists it. */
-const property = (make: (options: never) => unknown, options: object = claim) =>
-  of(
-    (input) => core.defineSystem({ name: 'idle', nodes, properties: [make(input) as never] }),
+const property = (create: (options: never) => unknown, options: object = claim) =>
+  caseOf(
+    (input) => core.defineSystem({ name: 'idle', nodes, properties: [create(input) as never] }),
     options,
   );
 const operations = [{ process: 'a', operation: data({ type: 'GO' }) }];
@@ -60,112 +60,118 @@ const runOptions = { seed: 1, horizonMs: 5, operations, faults, links: [{ from: 
 const choices = [{ event: data({ type: 'GO' }), weight: 1, after: ms }];
 
 export const optionCases: Readonly<Record<string, OptionCase>> = {
-  defineProcess: of(core.defineProcess, { machine, choices }),
-  defineFamily: of(core.defineFamily, { machine, choices }),
-  defineNode: of(core.defineNode, { processes: data({ process }) }),
-  defineSystem: of((options) => core.run(core.defineSystem(options), { seed: 1 }), {
+  defineProcess: caseOf(core.defineProcess, { machine, choices }),
+  defineFamily: caseOf(core.defineFamily, { machine, choices }),
+  defineNode: caseOf(core.defineNode, { processes: data({ process }) }),
+  defineSystem: caseOf((options) => core.run(core.defineSystem(options), { seed: 1 }), {
     name: 'idle',
     nodes,
     network: {},
     scope: {},
     observe: { initial: 0, on: () => 0 },
   }),
-  defineTransitionSystem: of(core.defineTransitionSystem, {
+  defineTransitionSystem: caseOf(core.defineTransitionSystem, {
     name: 'idle',
     initial: () => [0],
     next: () => [],
   }),
-  variant: of((options) => core.instantiate(core.variant(system, 'other', options)), {
+  variant: caseOf((options) => core.instantiate(core.variant(system, 'other', options)), {
     network: {},
     scope: {},
   }),
-  integer: of((options) => core.integer(1, options)),
-  regions: of((options) => core.regions({ a: 'us-east-1' }, options)),
-  invariant: property((options) => core.invariant('p', yes, options)),
-  reachable: property((options) => core.reachable('p', yes, options)),
-  transition: property((options) => core.transition('p', yes, options)),
-  alwaysPossible: property((options) => core.alwaysPossible('p', yes, options)),
-  eventually: property((options) => core.eventually('p', yes, options)),
-  eventuallyAlways: property((options) => core.eventuallyAlways('p', yes, options)),
-  infinitelyOften: property((options) => core.infinitelyOften('p', yes, options)),
-  leadsTo: property((options) => core.leadsTo('p', yes, yes, options)),
+  integer: caseOf((options) => core.integer(1, options)),
+  regions: caseOf((options) => core.regions({ a: 'us-east-1' }, options)),
+  invariant: property((options) => core.invariant('p', alwaysTrue, options)),
+  reachable: property((options) => core.reachable('p', alwaysTrue, options)),
+  transition: property((options) => core.transition('p', alwaysTrue, options)),
+  alwaysPossible: property((options) => core.alwaysPossible('p', alwaysTrue, options)),
+  eventually: property((options) => core.eventually('p', alwaysTrue, options)),
+  eventuallyAlways: property((options) => core.eventuallyAlways('p', alwaysTrue, options)),
+  infinitelyOften: property((options) => core.infinitelyOften('p', alwaysTrue, options)),
+  leadsTo: property((options) => core.leadsTo('p', alwaysTrue, alwaysTrue, options)),
   linearizable: property((options) => core.linearizable('p', options), {
     ...claim,
     model: data({ ...core.register }),
   }),
-  run: of((options) => core.run(system, options), runOptions),
-  swarm: of((options) => core.swarm(system, 1, options)),
-  check: of((options) => core.check(system, options), {
+  run: caseOf((options) => core.run(system, options), runOptions),
+  swarm: caseOf((options) => core.swarm(system, 1, options)),
+  check: caseOf((options) => core.check(system, options), {
     scope: {},
     operations,
 
     keeping: {},
   }),
-  exportPromela: of((options) => core.exportPromela(system, options), { scope: {} }),
+  exportPromela: caseOf((options) => core.exportPromela(system, options), { scope: {} }),
 
-  registerModel: of(histories.registerModel),
-  checkHistory: of((options) => histories.checkHistory([], core.register, options)),
-  readHistory: of((options) =>
+  registerModel: caseOf(histories.registerModel),
+  checkHistory: caseOf((options) => histories.checkHistory([], core.register, options)),
+  readHistory: caseOf((options) =>
     histories.readHistory('{:process 0, :type :invoke, :f :read, :value nil}', 'h.edn', options),
   ),
-  writeHistory: of((options) => histories.writeHistory([], options)),
+  writeHistory: caseOf((options) => histories.writeHistory([], options)),
 
-  fuzz: of((options) => fuzzing.fuzz(system, options), { runs: 1 }),
-  fuzzing: of((options) => fuzzing.fuzzing(system, options).next(), { runs: 1 }),
-  nemesisRuns: of((options) => fuzzing.nemesisRuns(system, options)),
-  walks: of((options) => fuzzing.walks(system, options)),
-  runWalk: of((options) => fuzzing.runWalk(system, options), { decisions: [] }),
-  operations: of((options) => fuzzing.operations(system, options)),
-  scenarios: of((options) => fuzzing.scenarios(system, options)),
-  schedules: of((options) => fuzzing.schedules(system, options)),
-  runMany: of((options) => statistics.runMany(system, options), {
+  fuzz: caseOf((options) => fuzzing.fuzz(system, options), { runs: 1 }),
+  fuzzing: caseOf((options) => fuzzing.fuzzing(system, options).next(), { runs: 1 }),
+  nemesisRuns: caseOf((options) => fuzzing.nemesisRuns(system, options)),
+  walks: caseOf((options) => fuzzing.walks(system, options)),
+  runWalk: caseOf((options) => fuzzing.runWalk(system, options), { decisions: [] }),
+  operations: caseOf((options) => fuzzing.operations(system, options)),
+  scenarios: caseOf((options) => fuzzing.scenarios(system, options)),
+  schedules: caseOf((options) => fuzzing.schedules(system, options)),
+  runMany: caseOf((options) => statistics.runMany(system, options), {
     seed: 1,
     runs: 1,
     horizonMs: 5,
     workload,
   }),
-  runSlice: of((options) => statistics.runSlice(system, options, 1, 1), { seed: 1, runs: 1 }),
+  runSlice: caseOf((options) => statistics.runSlice(system, options, 1, 1), { seed: 1, runs: 1 }),
 
-  defineService: of((options) => patterns.defineService('card', options), {
+  defineService: caseOf((options) => patterns.defineService('card', options), {
     sheds: { interval: ms, target: ms },
     breakdowns: { after: ms, repair: ms },
   }),
-  defineServices: of((options) => patterns.defineServices({ card: options })),
-  withResources: of((options) => patterns.withResources(services, { stock: options })),
-  defineClient: of((options) => patterns.defineClient(services, [options]), request),
-  defineCaller: of((options) => patterns.defineCaller(services, options), {
+  defineServices: caseOf((options) => patterns.defineServices({ card: options })),
+  withResources: caseOf((options) => patterns.withResources(services, { stock: options })),
+  defineClient: caseOf((options) => patterns.defineClient(services, [options]), request),
+  defineCaller: caseOf((options) => patterns.defineCaller(services, options), {
     policies: [],
     operations: [request],
   }),
-  atomic: of((options) => patterns.atomic([card], options)),
-  forEach: of((options) => forEach(() => [], card, options)),
-  loop: of((options) => patterns.loop(yes, card, options), { atMost: 1 }),
-  defineOrchestrator: of(
+  atomic: caseOf((options) => patterns.atomic([card], options)),
+  forEach: caseOf((options) => forEach(() => [], card, options)),
+  loop: caseOf((options) => patterns.loop(alwaysTrue, card, options), { atMost: 1 }),
+  defineOrchestrator: caseOf(
     (options) => patterns.defineOrchestrator({ pay: card }, services, options),
     { deploys },
   ),
-  withOrchestrator: of((options) => patterns.withOrchestrator(services, { pay: card }, options), {
-    deploys,
-  }),
-  withOrchestrators: of((options) => patterns.withOrchestrators(services, { pay: card }, options), {
-    deploys,
-  }),
-  retry: of(patterns.retry, {
+  withOrchestrator: caseOf(
+    (options) => patterns.withOrchestrator(services, { pay: card }, options),
+    {
+      deploys,
+    },
+  ),
+  withOrchestrators: caseOf(
+    (options) => patterns.withOrchestrators(services, { pay: card }, options),
+    {
+      deploys,
+    },
+  ),
+  retry: caseOf(patterns.retry, {
     backoff: { kind: 'constant', ms: 1 },
     budget: { kind: 'share', ratio: 0.1, floor: 1 },
   }),
-  timeout: of(patterns.timeout, { after: ms }),
-  circuitBreaker: of(patterns.circuitBreaker, {
+  timeout: caseOf(patterns.timeout, { after: ms }),
+  circuitBreaker: caseOf(patterns.circuitBreaker, {
     window: { kind: 'count', size: 4, minimum: 2, ratio: 0.5, slow: { afterMs: 1, ratio: 0.5 } },
   }),
-  bulkhead: of(patterns.bulkhead),
-  rateLimit: of(patterns.rateLimit, { every: ms }),
-  hedge: of(patterns.hedge, {
+  bulkhead: caseOf(patterns.bulkhead),
+  rateLimit: caseOf(patterns.rateLimit, { every: ms }),
+  hedge: caseOf(patterns.hedge, {
     after: { percentile: 0.95 },
     budget: { kind: 'share', ratio: 0.1, floor: 1 },
   }),
-  fallback: of(patterns.fallback, { give: { kind: 'value', value: 1 } }),
-  failover: of(patterns.failover, {
+  fallback: caseOf(patterns.fallback, { give: { kind: 'value', value: 1 } }),
+  failover: caseOf(patterns.failover, {
     targets: ['a', 'b'],
     window: { kind: 'consecutive', failures: 1 },
     outlier: { factor: 2 },
@@ -177,30 +183,30 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
     options: { assumptions: {}, systems: ['orders'] },
     isCostly: true,
   },
-  crashTable: of((options) => reports.crashTable(system, options), { seed: 1, operations }),
-  mermaid: of((options) => reports.mermaid(traced, options)),
-  spaceTimeSvg: of((options) => reports.spaceTimeSvg(traced, options)),
-  story: of((options) => reports.story(traced, options)),
+  crashTable: caseOf((options) => reports.crashTable(system, options), { seed: 1, operations }),
+  mermaid: caseOf((options) => reports.mermaid(traced, options)),
+  spaceTimeSvg: caseOf((options) => reports.spaceTimeSvg(traced, options)),
+  story: caseOf((options) => reports.story(traced, options)),
 
-  defineMonitor: of(monitoring.defineMonitor, { nodes: [], rules: [] }),
-  cusum: of(monitoring.cusum, baseline),
-  ewma: of(monitoring.ewma, baseline),
-  pageHinkley: of(monitoring.pageHinkley, baseline),
-  zScore: of(monitoring.zScore, baseline),
-  evaluate: of((options) => monitoring.evaluate('1', series, 0, options)),
-  watchDetectors: of((options) => monitoring.watchDetectors(series, '1', 1, 1, options)),
-  watchRun: of((options) => monitoring.watchRun(system, { seed: 1 }, [], options)),
-  watchSeries: of((options) => monitoring.watchSeries(series, [], 1, 1, options)),
-  RuleEvaluator: of((options) => new monitoring.RuleEvaluator([], series, options)),
-  Scraper: of((options) => new monitoring.Scraper([], series, options)),
+  defineMonitor: caseOf(monitoring.defineMonitor, { nodes: [], rules: [] }),
+  cusum: caseOf(monitoring.cusum, baseline),
+  ewma: caseOf(monitoring.ewma, baseline),
+  pageHinkley: caseOf(monitoring.pageHinkley, baseline),
+  zScore: caseOf(monitoring.zScore, baseline),
+  evaluate: caseOf((options) => monitoring.evaluate('1', series, 0, options)),
+  watchDetectors: caseOf((options) => monitoring.watchDetectors(series, '1', 1, 1, options)),
+  watchRun: caseOf((options) => monitoring.watchRun(system, { seed: 1 }, [], options)),
+  watchSeries: caseOf((options) => monitoring.watchSeries(series, [], 1, 1, options)),
+  RuleEvaluator: caseOf((options) => new monitoring.RuleEvaluator([], series, options)),
+  Scraper: caseOf((options) => new monitoring.Scraper([], series, options)),
 
-  execute: of((options) => workflows.execute(definition, options), {
+  execute: caseOf((options) => workflows.execute(definition, options), {
     services: workflows.answering,
   }),
-  workflowFindings: of((options) => workflows.workflowFindings(definition, options)),
-  bpmnFindings: of((options) => workflows.bpmnFindings(bpmnProcess, options)),
-  machineProcess: of((options) => machineProcess(createMachine({}), options)),
-  compositionFindings: of((options) => workflows.compositionFindings(card, options)),
+  workflowFindings: caseOf((options) => workflows.workflowFindings(definition, options)),
+  bpmnFindings: caseOf((options) => workflows.bpmnFindings(bpmnProcess, options)),
+  machineProcess: caseOf((options) => machineProcess(createMachine({}), options)),
+  compositionFindings: caseOf((options) => workflows.compositionFindings(card, options)),
 };
 
 /**

@@ -54,8 +54,8 @@ export function importsOf(file: string, text: string): readonly Import[] {
     // import('x'), require('x') and import.meta.resolve('x') load a module too.
     if (ts.isCallExpression(node) && node.arguments[0] && ts.isStringLiteral(node.arguments[0])) {
       const { kind } = node.expression;
-      const called = node.expression.getText(parsed);
-      if (kind === ts.SyntaxKind.ImportKeyword || called === 'require')
+      const callee = node.expression.getText(parsed);
+      if (kind === ts.SyntaxKind.ImportKeyword || callee === 'require')
         add(node.arguments[0].text, false, true);
     }
     ts.forEachChild(node, visit);

@@ -25,8 +25,8 @@ function* withUnknownKey(value: unknown, path = 'options'): Generator<readonly [
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
   if (!Array.isArray(value)) yield [path, { ...value, misspelt: constant(1) }];
   for (const [key, child] of Object.entries(value))
-    for (const [where, changed] of withUnknownKey(child, `${path}.${key}`))
-      yield [where, Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: changed })];
+    for (const [keyPath, changed] of withUnknownKey(child, `${path}.${key}`))
+      yield [keyPath, Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: changed })];
 }
 
 describe.each(Object.entries(optionCases))('%s', (_, { options, call, isCostly }) => {

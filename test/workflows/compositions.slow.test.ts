@@ -24,7 +24,7 @@ import { compositionFindings } from '../../src/workflows/index.ts';
 import { behaviour, behaviours, compositions } from '../patterns/composition/random.ts';
 import { simulate } from '../patterns/composition/simulated.ts';
 
-const told = (composition: Composition) =>
+const findingsOf = (composition: Composition) =>
   compositionFindings(composition).findings.map(
     ({ kind, states, story }) => `${[kind, ...states].join(' ')}: ${story.join(', ')}`,
   );
@@ -39,7 +39,7 @@ describe('a composition', () => {
     ['an atomic step', sequence(a, atomic([b, c]))],
     ['a saga', attempt(task('charge')).catch(sequence(task('refund'), fail('unpaid')))],
   ])('of %s has nothing but what its undoing step can do', (_, composition) => {
-    expect(told(composition).filter((one) => !one.endsWith('refund fails'))).toEqual([]);
+    expect(findingsOf(composition).filter((one) => !one.endsWith('refund fails'))).toEqual([]);
   });
 
   test.each<readonly [string, Composition, readonly string[]]>([
@@ -94,12 +94,12 @@ describe('a composition', () => {
       ['half done reserve: reserve does not answer in time'],
     ],
   ])('of which %s is told', (_, composition, expected) => {
-    expect(told(composition)).toEqual(expected);
+    expect(findingsOf(composition)).toEqual(expected);
   });
 });
 
 /** The composition with an id for each task, so that its calls can be told apart by their keys. */
-function numbered(whole: Composition): { composition: Composition; ids: readonly string[] } {
+function withTaskIds(root: Composition): { composition: Composition; ids: readonly string[] } {
   const ids: string[] = [];
   const change = (part: unknown): unknown => {
     if (Array.isArray(part)) return part.map(change);
@@ -111,14 +111,14 @@ function numbered(whole: Composition): { composition: Composition; ids: readonly
     ids.push(`t${ids.length}`);
     return withId(ids.at(-1) as string, inner as never);
   };
-  return { composition: change(whole) as Composition, ids };
+  return { composition: change(root) as Composition, ids };
 }
 
 test('a run never does what the findings exclude', () => {
   let seen = 0;
   fc.assert(
     fc.property(compositions, behaviours, fc.nat(9), (plan, { seed, failPercent }, data) => {
-      const { composition, ids } = numbered(plan);
+      const { composition, ids } = withTaskIds(plan);
       const { findings, isComplete } = compositionFindings(composition, { maxStates: 200 });
       const { calls, result, cancelled } = simulate(
         composition,

@@ -27,14 +27,14 @@ import { input, randomServices, randomWorkflow } from './random-workflows.ts';
 const cases = Array.from({ length: deepSized(600, 80) }, (_, seed) => {
   const definition = randomWorkflow(seed);
   const graph = graphOf(definition);
-  const canBeSilent = (name: string): boolean => {
+  const canHang = (name: string): boolean => {
     const { waitsForWorker, timeout, heartbeat } = nodeOf(graph, name);
     return waitsForWorker || timeout !== undefined || heartbeat !== undefined;
   };
   const executions: ExecutionResult[] = [];
   for (let run = 0; run < 6 && (executions.at(-1)?.events.length ?? 0) < 400; run++)
     executions.push(
-      execute(definition, { input, services: randomServices(seed * 10 + run, canBeSilent) }),
+      execute(definition, { input, services: randomServices(seed * 10 + run, canHang) }),
     );
   return {
     seed,
@@ -64,14 +64,14 @@ test('the executions end in every possible way', () => {
 /** Where a state leads, at its own level. `succeeded` is the last result of a task. */
 function exits(from: Vertex, succeeded: boolean | undefined): readonly Vertex[] {
   const found: Vertex[] = [];
-  const inside = new Set([from]);
-  for (const vertex of inside)
+  const visited = new Set([from]);
+  for (const vertex of visited)
     for (const edge of vertex.out) {
       const { to, kind, isRetry } = edge;
-      const isOwn = to.parent === from.parent && to.branch === from.branch;
+      const isSameLevel = to.parent === from.parent && to.branch === from.branch;
       if (kind === 'deadline' || kind === 'cancel') continue;
-      if (!isOwn || isRetry === true || (to.phase !== 'input' && to.phase !== 'ended'))
-        inside.add(to);
+      if (!isSameLevel || isRetry === true || (to.phase !== 'input' && to.phase !== 'ended'))
+        visited.add(to);
       else if (succeeded === undefined || succeeded === takesEffect(edge)) found.push(to);
     }
   return found;
@@ -131,12 +131,14 @@ test('every hang, lost compensation and repeated effect of an execution has a fi
           (one) => isResponse(one) && one.stateName === task && one.type.endsWith('Succeeded'),
         ).length;
       if (status === 'WAITING' && ++seen.hangs) expect(kinds, `seed ${seed}`).toContain('waits');
-      const isLeft = [...undoing].some(([task, undo]) => count(task) > 0 && count(undo) === 0);
+      const isUncompensated = [...undoing].some(
+        ([task, compensation]) => count(task) > 0 && count(compensation) === 0,
+      );
       if (
         status === 'FAILED' &&
         error !== 'States.Runtime' &&
         !hasDataError(execution) &&
-        isLeft &&
+        isUncompensated &&
         !loops &&
         ++seen.leaks
       )
@@ -162,32 +164,32 @@ interface Port {
   status(): string;
 }
 
-function stepping(process: Process, given: unknown) {
+function createDriver(process: Process, provided: unknown) {
   const stepper = createStepper(process, 'workflow');
   const sent: { readonly to: unknown; readonly message: Record<string, unknown> }[] = [];
-  const take = (step: LocalStep) => {
+  const applyStep = (step: LocalStep) => {
     for (const effect of step.effects) if (effect.type === 'send') sent.push(effect as never);
     return step.state;
   };
-  let state = take(stepper.start(given));
+  let state = applyStep(stepper.start(provided));
   return {
     sent,
     snapshot: () => state.snapshot,
     send(event: { readonly type: string } & Record<string, unknown>): boolean {
       const isHandled = stepper.handles(state, event);
-      if (isHandled) state = take(stepper.step(state, event));
+      if (isHandled) state = applyStep(stepper.step(state, event));
       return isHandled;
     },
     fire(pattern: RegExp): boolean {
       const timer = state.timers.find(({ delay }) => pattern.test(delay));
-      if (timer !== undefined) state = take(stepper.fire(state, timer, timer.event));
+      if (timer !== undefined) state = applyStep(stepper.fire(state, timer, timer.event));
       return timer !== undefined;
     },
   };
 }
 
 function managedPort(driver: Driver): Port {
-  const { sent, snapshot, send, fire } = stepping(managedProcess(driver), undefined);
+  const { sent, snapshot, send, fire } = createDriver(managedProcess(driver), undefined);
   const delays = {
     wait: ' waits',
     timeout: ' does not answer',
@@ -221,7 +223,7 @@ function centralPort(driver: Driver): Port {
     wait: (key) => request(key),
     cancel: () => request(''),
   });
-  const { sent, snapshot, send } = stepping(flow.process, { key: 'flow' });
+  const { sent, snapshot, send } = createDriver(flow.process, { key: 'flow' });
   const keyOf = (suffix: string) =>
     sent.findLast(({ message }) => String(message.key).endsWith(suffix))?.message.key ?? '';
   return {

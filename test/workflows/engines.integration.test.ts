@@ -19,19 +19,19 @@ const verdictsOf = (definition: object, parameters: object, scope: object = {}) 
   return { complete: String(complete), ...verdicts };
 };
 
-const task = (name: string, more: object) => ({ Type: 'Task', Resource: name, ...more });
-const twice = 'no step has its effect twice';
+const task = (name: string, fields: object) => ({ Type: 'Task', Resource: name, ...fields });
+const noDuplicates = 'no step has its effect twice';
 const order = {
   StartAt: 'Reserve',
   States: { Reserve: task('a', { Next: 'Charge' }), Charge: task('b', { End: true }) },
 };
 
 test('a crash of the engine repeats what was under way, unless tasks know their calls', () => {
-  expect(verdictsOf(order, {}, { crashes: 1 })).toMatchObject({ [twice]: 'violated' });
+  expect(verdictsOf(order, {}, { crashes: 1 })).toMatchObject({ [noDuplicates]: 'violated' });
   expect(verdictsOf(order, { known: 'yes' }, { crashes: 1 })).toMatchObject({
     complete: 'true',
     'it never waits forever': 'holds',
-    [twice]: 'holds',
+    [noDuplicates]: 'holds',
   });
 });
 
@@ -45,7 +45,7 @@ test('a run goes on after a crash, and does nothing twice where tasks know their
 const single = (state: object) => ({ StartAt: 'Call', States: { Call: state } });
 
 describe.each(['managed', 'central'])('the %s engine', (engine) => {
-  const simulated = (definition: object, parameters: object, seed = 1) =>
+  const simulate = (definition: object, parameters: object, seed = 1) =>
     run(executedWorkflow(read(definition), 'test'), {
       seed,
       parameters: { engine, ...parameters },
@@ -60,7 +60,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
       executedWorkflow(read({ StartAt: 'All', States: { All } }), 'test'),
       { parameters: { engine } },
     );
-    expect(properties.find(({ name }) => name === twice)?.verdict).toBe('violated');
+    expect(properties.find(({ name }) => name === noDuplicates)?.verdict).toBe('violated');
   });
 
   test('does not take the next round of a loop for a retry', () => {
@@ -72,7 +72,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
     };
     const States = { Call, More, Done: { Type: 'Succeed' } };
     expect(verdictsOf({ StartAt: 'Call', States }, { engine })).not.toMatchObject({
-      [twice]: 'violated',
+      [noDuplicates]: 'violated',
     });
   });
 
@@ -91,13 +91,13 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
       expect(verdictsOf(definition, { engine, errors: 0 })).toMatchObject({
         'nothing stays half done': verdict,
       });
-      expect(simulated(definition, { errors: 0 }).verdict).toBe(verdict);
+      expect(simulate(definition, { errors: 0 }).verdict).toBe(verdict);
     },
   );
 
   test('notices a silent worker at its heartbeat, and not at its timeout', () => {
     const Call = task('a', { HeartbeatSeconds: 5, TimeoutSeconds: 3600, End: true });
-    expect(Math.round(simulated(single(Call), { errors: 0, silence: 100 }).virtualMs / 1000)).toBe(
+    expect(Math.round(simulate(single(Call), { errors: 0, silence: 100 }).virtualMs / 1000)).toBe(
       5,
     );
   });
@@ -107,7 +107,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
     const calls = Array.from(
       { length: 20 },
       (_, seed) =>
-        simulated(single(task('a', { Retry, End: true })), { errors: 100 }, seed).metrics.nodes.Call
+        simulate(single(task('a', { Retry, End: true })), { errors: 100 }, seed).metrics.nodes.Call
           ?.messages.sent ?? 0,
     );
     expect(Math.max(...calls)).toBe(3);
@@ -118,7 +118,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
       预留图书: task('a', { Next: 'constructor' }),
       constructor: task('b', { End: true }),
     };
-    const { metrics } = simulated({ StartAt: '预留图书', States }, { errors: 0 });
+    const { metrics } = simulate({ StartAt: '预留图书', States }, { errors: 0 });
     expect([Object.keys(metrics.nodes), metrics.marks.done]).toEqual([
       expect.arrayContaining(['预留图书']),
       2,

@@ -18,7 +18,7 @@ import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
 const order = readFileSync(join(root, 'docs/examples/order.asl.json'), 'utf8');
 const shared = sharedPath('workflows');
-const isThere = hasSharedData('workflows');
+const hasWorkflows = hasSharedData('workflows');
 
 describe('an order that waits for its parcel to be packed', () => {
   test('can wait forever, and can keep the money', () => {
@@ -39,12 +39,12 @@ describe('an order that waits for its parcel to be packed', () => {
   });
 
   test('has only notes when each step has a timeout and a Catch', () => {
-    const mended = JSON.parse(order) as { States: Record<string, Record<string, unknown>> };
-    const { States: states } = mended;
+    const fixed = JSON.parse(order) as { States: Record<string, Record<string, unknown>> };
+    const { States: states } = fixed;
     const all = (next: string) => [
       { ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: next },
     ];
-    const patient = [{ ErrorEquals: ['States.ALL'], MaxAttempts: 99 }];
+    const manyRetries = [{ ErrorEquals: ['States.ALL'], MaxAttempts: 99 }];
     states.ChargeCard = { ...states.ChargeCard, Catch: all('RefundCard') };
     states.AwaitPacking = {
       ...states.AwaitPacking,
@@ -53,8 +53,8 @@ describe('an order that waits for its parcel to be packed', () => {
     };
     // A compensation that fails is told to a person.
     for (const name of ['RefundCard', 'ReleaseStock'])
-      states[name] = { ...states[name], Retry: patient };
-    const { findings } = workflowFindings(readWorkflow(JSON.stringify(mended), 'order'));
+      states[name] = { ...states[name], Retry: manyRetries };
+    const { findings } = workflowFindings(readWorkflow(JSON.stringify(fixed), 'order'));
     expect(findings.map(({ rule, severity }) => `${severity} ${rule}`)).toEqual([
       'note failing-compensation',
       'note failing-compensation',
@@ -64,25 +64,25 @@ describe('an order that waits for its parcel to be packed', () => {
   test('is executed with scripted services', () => {
     const definition = readWorkflow(order, 'order');
     const mocks = JSON.parse(readFileSync(join(root, 'docs/examples/order.mocks.json'), 'utf8'));
-    const refused = execute(definition, { services: mockedServices(mocks, 'mocks', 'Refused') });
-    expect(refused.status).toBe('FAILED');
-    expect(refused.events.map(({ stateName }) => stateName)).toContain('RefundCard');
+    const declined = execute(definition, { services: mockedServices(mocks, 'mocks', 'Refused') });
+    expect(declined.status).toBe('FAILED');
+    expect(declined.events.map(({ stateName }) => stateName)).toContain('RefundCard');
     const paid = execute(definition, { services: mockedServices(mocks, 'mocks', 'BusyThenPaid') });
     expect([paid.status, paid.durationMs]).toEqual(['SUCCEEDED', 3000]);
   });
 
   test('waits when nobody answers, and every story can be executed', () => {
     const definition = readWorkflow(order, 'order');
-    const silent: Services = (call) =>
+    const hanging: Services = (call) =>
       call.stateName === 'AwaitPacking' ? { result: { kind: 'never' } } : answering(call);
-    expect(execute(definition, { services: silent }).status).toBe('WAITING');
+    expect(execute(definition, { services: hanging }).status).toBe('WAITING');
     expect(longestTime(definition).unlimited).toBe('AwaitPacking has no time limit');
   });
 });
 
 describe('which task undoes which', () => {
   /** A payment, then stock, whose Catcher undoes the payment. */
-  const inOrder = (pay: string, undo: string) => ({
+  const sagaOf = (pay: string, compensation: string) => ({
     StartAt: pay,
     States: {
       [pay]: { Type: 'Task', Resource: 'pay', TimeoutSeconds: 1, Next: 'ReserveStock' },
@@ -91,28 +91,34 @@ describe('which task undoes which', () => {
         Resource: 'stock',
         TimeoutSeconds: 1,
         End: true,
-        Catch: [{ ErrorEquals: ['States.ALL'], Next: undo }],
+        Catch: [{ ErrorEquals: ['States.ALL'], Next: compensation }],
       },
-      [undo]: { Type: 'Task', Resource: 'undo', TimeoutSeconds: 1, Next: 'Failed' },
+      [compensation]: { Type: 'Task', Resource: 'undo', TimeoutSeconds: 1, Next: 'Failed' },
       Failed: { Type: 'Fail' },
     },
   });
-  const undoing = (pay: string, undo: string, given: readonly [string, string][] = []) => {
-    const definition = readWorkflow(JSON.stringify(inOrder(pay, undo)), 'order.json');
-    return Object.fromEntries(workflowFindings(definition, { undoing: new Map(given) }).undoing);
+  const compensationsOf = (
+    pay: string,
+    compensation: string,
+    explicit: readonly [string, string][] = [],
+  ) => {
+    const definition = readWorkflow(JSON.stringify(sagaOf(pay, compensation)), 'order.json');
+    return Object.fromEntries(workflowFindings(definition, { undoing: new Map(explicit) }).undoing);
   };
 
   test.each(['TakePayment', 'Payment', 'process-payment'])('%s is undone by its refund', (pay) => {
-    expect(undoing(pay, 'RefundPayment')).toEqual({ [pay]: 'RefundPayment' });
+    expect(compensationsOf(pay, 'RefundPayment')).toEqual({ [pay]: 'RefundPayment' });
   });
 
   test('what the user says takes the place of what a Catcher suggests', () => {
-    expect(undoing('Step', 'Rollback')).toEqual({ ReserveStock: 'Rollback' });
-    expect(undoing('Step', 'Rollback', [['Step', 'Rollback']])).toEqual({ Step: 'Rollback' });
+    expect(compensationsOf('Step', 'Rollback')).toEqual({ ReserveStock: 'Rollback' });
+    expect(compensationsOf('Step', 'Rollback', [['Step', 'Rollback']])).toEqual({
+      Step: 'Rollback',
+    });
   });
 });
 
-describe.runIf(isThere)('public workflow files', () => {
+describe.runIf(hasWorkflows)('public workflow files', () => {
   const read = (file: string) => readWorkflow(readFileSync(join(shared, file), 'utf8'), file);
   const halfDone = (file: string) =>
     workflowFindings(read(file))
@@ -200,8 +206,8 @@ describe('a file that is wrong is refused with its place', () => {
     ],
     ['{', '// checked by Ann\n{', /line 1: "\/\/ checked by Ann" precedes the definition/],
     [order, '\n', /order.json is empty; a definition begins with StartAt and States/],
-  ])('%s', (part, wrong, reason) => {
-    expect(() => readWorkflow(order.replace(part, wrong), 'order.json')).toThrow(reason);
+  ])('%s', (part, replacement, reason) => {
+    expect(() => readWorkflow(order.replace(part, replacement), 'order.json')).toThrow(reason);
   });
 
   test('whatever is in it', () => {

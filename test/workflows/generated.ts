@@ -3,16 +3,16 @@ import fc from 'fast-check';
 import type { JsonObject } from '../../src/workflows/data/json.ts';
 
 /** What is drawn for one state; its place in the chain is decided later. */
-interface Drawn {
+interface StateSpec {
   readonly type: 'Task' | 'Pass' | 'Wait' | 'Choice' | 'Map' | 'Parallel';
   readonly handlers: number;
   readonly limit: number | undefined;
   readonly isCallback: boolean;
   readonly jump: number;
-  readonly inner: readonly Drawn[];
+  readonly inner: readonly StateSpec[];
 }
 
-const drawn = (types: readonly Drawn['type'][], depth: number): fc.Arbitrary<Drawn> =>
+const stateSpec = (types: readonly StateSpec['type'][], depth: number): fc.Arbitrary<StateSpec> =>
   fc.record({
     type: fc.constantFrom(
       ...types.filter((type) => depth > 0 || !['Map', 'Parallel'].includes(type)),
@@ -23,18 +23,18 @@ const drawn = (types: readonly Drawn['type'][], depth: number): fc.Arbitrary<Dra
     jump: fc.nat(20),
     inner:
       depth > 0
-        ? fc.array(drawn(types, depth - 1), { minLength: 1, maxLength: 2 })
+        ? fc.array(stateSpec(types, depth - 1), { minLength: 1, maxLength: 2 })
         : fc.constant([]),
   });
 
 /** Names say what a task does, so that `UndoStep1` is known to undo `Step1`. */
 export function definitions(
-  types: readonly Drawn['type'][],
-  mostStates = 5,
+  types: readonly StateSpec['type'][],
+  maxStates = 5,
 ): fc.Arbitrary<JsonObject> {
   return fc
     .record({
-      states: fc.array(drawn(types, 1), { minLength: 1, maxLength: mostStates }),
+      states: fc.array(stateSpec(types, 1), { minLength: 1, maxLength: maxStates }),
       isQuery: fc.boolean(),
       limit: fc.option(fc.integer({ min: 1, max: 9000 }), { nil: undefined }),
     })
@@ -45,16 +45,16 @@ export function definitions(
     }));
 }
 
-function machineOf(drawings: readonly Drawn[], prefix: string, isQuery: boolean): JsonObject {
+function machineOf(specs: readonly StateSpec[], prefix: string, isQuery: boolean): JsonObject {
   const nameOf = (index: number): string =>
-    `${drawings[index]?.type === 'Task' ? 'Create' : ''}Step${prefix}${index}`;
-  const undoing = `DeleteStep${prefix}0`;
+    `${specs[index]?.type === 'Task' ? 'Create' : ''}Step${prefix}${index}`;
+  const compensation = `DeleteStep${prefix}0`;
   const states: Record<string, JsonObject> = {};
-  for (const [index, one] of drawings.entries()) {
-    const next = index + 1 < drawings.length ? { Next: nameOf(index + 1) } : { End: true };
+  for (const [index, one] of specs.entries()) {
+    const next = index + 1 < specs.length ? { Next: nameOf(index + 1) } : { End: true };
     states[nameOf(index)] = { ...stateOf(one, `${prefix}${index}x`, isQuery), ...next };
     if (one.type === 'Choice') {
-      const target = nameOf(one.jump % drawings.length);
+      const target = nameOf(one.jump % specs.length);
       const rule = isQuery
         ? { Condition: '{% $states.input.a = 1 %}' }
         : { Variable: '$.a', NumericEquals: 1 };
@@ -67,7 +67,7 @@ function machineOf(drawings: readonly Drawn[], prefix: string, isQuery: boolean)
     if (['Task', 'Map', 'Parallel'].includes(one.type) && one.handlers % 2 === 1)
       states[nameOf(index)] = {
         ...states[nameOf(index)],
-        Catch: [{ ErrorEquals: ['States.ALL'], Next: undoing }],
+        Catch: [{ ErrorEquals: ['States.ALL'], Next: compensation }],
       };
   }
   const end = prefix === '' ? { Type: 'Fail', Error: 'Undone' } : { Type: 'Succeed' };
@@ -75,14 +75,14 @@ function machineOf(drawings: readonly Drawn[], prefix: string, isQuery: boolean)
     StartAt: nameOf(0),
     States: {
       ...states,
-      [undoing]: { Type: 'Task', Resource: 'undo', TimeoutSeconds: 5, Next: `End${prefix}` },
+      [compensation]: { Type: 'Task', Resource: 'undo', TimeoutSeconds: 5, Next: `End${prefix}` },
       [`End${prefix}`]: end,
       [`Done${prefix}`]: { Type: 'Succeed' },
     },
   };
 }
 
-function stateOf(one: Drawn, prefix: string, isQuery: boolean): JsonObject {
+function stateOf(one: StateSpec, prefix: string, isQuery: boolean): JsonObject {
   const retry = one.handlers >= 2 && {
     Retry: [{ ErrorEquals: ['States.TaskFailed'], MaxAttempts: 2, JitterStrategy: 'FULL' }],
   };

@@ -12,19 +12,19 @@ const charge = 'arn:aws:lambda:us-east-1:123456789012:function:charge';
 const put = 'arn:aws:states:::dynamodb:putItem';
 const publish = 'arn:aws:states:::sns:publish';
 
-const task = (Resource: string, more: object) => ({ Type: 'Task', Resource, ...more });
-const caught = (Next: string, more: object = {}) => ({
-  Catch: [{ ErrorEquals: ['States.ALL'], Next, ...more }],
+const task = (Resource: string, fields: object) => ({ Type: 'Task', Resource, ...fields });
+const catchTo = (Next: string, fields: object = {}) => ({
+  Catch: [{ ErrorEquals: ['States.ALL'], Next, ...fields }],
 });
-const silent = { ResultPath: null };
+const discardsResult = { ResultPath: null };
 
-const machine = (States: object, more: object = {}) => ({ StartAt: 'Charge', States, ...more });
+const machine = (States: object, fields: object = {}) => ({ StartAt: 'Charge', States, ...fields });
 const read = (definition: object) => readWorkflow(JSON.stringify(definition), 'test');
 const hiddenIn = (definition: object) =>
   workflowFindings(read(definition)).findings.filter(({ kind }) => kind === 'hidden');
 
 /** The execution in which charging fails, and nothing else. */
-function withoutMoney(definition: object) {
+function runFailedCharge(definition: object) {
   const services: Services = (call) =>
     call.stateName === 'Charge'
       ? { result: { kind: 'throw', error: 'CardDeclined' } }
@@ -38,21 +38,25 @@ describe('is found, and the execution is as the finding says', () => {
     [
       'after clearing up',
       machine({
-        Charge: task(charge, { End: true, ...caught('CleanUp') }),
+        Charge: task(charge, { End: true, ...catchTo('CleanUp') }),
         CleanUp: task(charge, { ResultPath: null, OutputPath: null, End: true }),
       }),
     ],
     [
       'where the way of an error joins the usual one, which only clears up',
       machine({
-        Charge: task(charge, { Next: 'ReleaseLock', ...silent, ...caught('ReleaseLock', silent) }),
+        Charge: task(charge, {
+          Next: 'ReleaseLock',
+          ...discardsResult,
+          ...catchTo('ReleaseLock', discardsResult),
+        }),
         ReleaseLock: task(charge, { End: true }),
       }),
     ],
     [
       'where a later state leaves out the part of the data that tells of it',
       machine({
-        Charge: task(charge, { End: true, ...caught('Reset', { ResultPath: '$[0].error' }) }),
+        Charge: task(charge, { End: true, ...catchTo('Reset', { ResultPath: '$[0].error' }) }),
         Reset: { Type: 'Pass', OutputPath: '$[0].id', End: true },
       }),
     ],
@@ -63,7 +67,7 @@ describe('is found, and the execution is as the finding says', () => {
           Charge: task(charge, {
             End: true,
             Arguments: {},
-            ...caught('Done', { Output: '{% $states.input %}' }),
+            ...catchTo('Done', { Output: '{% $states.input %}' }),
           }),
           Done: { Type: 'Succeed' },
         },
@@ -79,7 +83,7 @@ describe('is found, and the execution is as the finding says', () => {
             Type: 'Map',
             End: true,
             ItemProcessor: machine({
-              Charge: task(charge, { End: true, ...caught('Ignore', silent) }),
+              Charge: task(charge, { End: true, ...catchTo('Ignore', discardsResult) }),
               Ignore: { Type: 'Pass', End: true },
             }),
           },
@@ -90,7 +94,7 @@ describe('is found, and the execution is as the finding says', () => {
     const [{ states, story } = { states: [], story: [] }, ...others] = hiddenIn(definition);
     expect([states, others]).toEqual([['Charge'], []]);
     expect(story[0]).toBe('Charge fails');
-    expect(withoutMoney(definition)).toEqual({ status: 'SUCCEEDED', isTold: false });
+    expect(runFailedCharge(definition)).toEqual({ status: 'SUCCEEDED', isTold: false });
   });
 
   test.each([
@@ -98,7 +102,7 @@ describe('is found, and the execution is as the finding says', () => {
     ['record', task(put, { Parameters: { Item: { state: 'FAILED' } }, End: true })],
   ])('a %s is named as what tells of it', (_, Tell) => {
     const [finding] = hiddenIn(
-      machine({ Charge: task(charge, { End: true, ...caught('Tell') }), Tell }),
+      machine({ Charge: task(charge, { End: true, ...catchTo('Tell') }), Tell }),
     );
     expect(finding?.what).toBe(
       'if Charge fails, the execution still succeeds, and its output does not show the error; only Tell reports it',
@@ -111,14 +115,14 @@ describe('is not found where', () => {
     [
       'the output has the error',
       machine({
-        Charge: task(charge, { End: true, ...caught('CleanUp', { ResultPath: '$[0].error' }) }),
-        CleanUp: task(put, { ...silent, End: true }),
+        Charge: task(charge, { End: true, ...catchTo('CleanUp', { ResultPath: '$[0].error' }) }),
+        CleanUp: task(put, { ...discardsResult, End: true }),
       }),
     ],
     [
       'another task does the work',
       machine({
-        Charge: task(charge, { End: true, ...caught('ChargeLater', silent) }),
+        Charge: task(charge, { End: true, ...catchTo('ChargeLater', discardsResult) }),
         ChargeLater: task(put, { End: true }),
       }),
     ],
@@ -127,7 +131,7 @@ describe('is not found where', () => {
       machine({
         Charge: task(charge, {
           End: true,
-          Catch: [{ ErrorEquals: ['CardDeclined'], Next: 'Done', ...silent }],
+          Catch: [{ ErrorEquals: ['CardDeclined'], Next: 'Done', ...discardsResult }],
         }),
         Done: { Type: 'Succeed' },
       }),
@@ -135,15 +139,15 @@ describe('is not found where', () => {
     [
       'a state on the way writes that it failed',
       machine({
-        Charge: task(charge, { End: true, ...caught('Answer') }),
+        Charge: task(charge, { End: true, ...catchTo('Answer') }),
         Answer: { Type: 'Pass', Result: { isPaid: false }, End: true },
       }),
     ],
     [
       'the execution fails after all',
       machine({
-        Charge: task(charge, { End: true, ...caught('CleanUp', silent) }),
-        CleanUp: task(put, { ...silent, Next: 'Failed' }),
+        Charge: task(charge, { End: true, ...catchTo('CleanUp', discardsResult) }),
+        CleanUp: task(put, { ...discardsResult, Next: 'Failed' }),
         Failed: { Type: 'Fail' },
       }),
     ],
@@ -156,7 +160,7 @@ describe('is not found where', () => {
             Type: 'Map',
             End: true,
             ItemProcessor: machine({
-              Charge: task(charge, { End: true, ...caught('Tell') }),
+              Charge: task(charge, { End: true, ...catchTo('Tell') }),
               Tell: task(publish, { End: true }),
             }),
           },
@@ -167,7 +171,7 @@ describe('is not found where', () => {
       'only a message could not be sent',
       machine({
         Charge: task(charge, { Next: 'Tell' }),
-        Tell: task(publish, { End: true, ...caught('Done', silent) }),
+        Tell: task(publish, { End: true, ...catchTo('Done', discardsResult) }),
         Done: { Type: 'Succeed' },
       }),
     ],

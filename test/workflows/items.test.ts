@@ -4,16 +4,16 @@ import { check } from '../../src/index.ts';
 import { executedWorkflow } from '../../src/workflows/engines/index.ts';
 import { readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
 
-const task = (Next: string | undefined, more: object = {}) => ({
+const task = (Next: string | undefined, fields: object = {}) => ({
   Type: 'Task',
   Resource: 'arn:aws:lambda:us-east-1:123456789012:function:work',
   ...(Next === undefined ? { End: true } : { Next }),
-  ...more,
+  ...fields,
 });
 const caught = (Next: string) => ({ Catch: [{ ErrorEquals: ['States.ALL'], Next }] });
 
 /** An item that fails is undone, and ends the workflow. */
-const orders = (more: object) =>
+const orders = (fields: object) =>
   readWorkflow(
     JSON.stringify({
       StartAt: 'Orders',
@@ -21,7 +21,7 @@ const orders = (more: object) =>
         Orders: {
           Type: 'Map',
           End: true,
-          ...more,
+          ...fields,
           ItemProcessor: {
             StartAt: 'ChargeCard',
             States: {
@@ -37,11 +37,11 @@ const orders = (more: object) =>
     'orders',
   );
 
-const leftByItems = (more: object) =>
-  workflowFindings(orders(more)).findings.filter(({ what }) => what.includes('another item'));
+const itemLeaks = (fields: object) =>
+  workflowFindings(orders(fields)).findings.filter(({ what }) => what.includes('another item'));
 
 test('the story says which item did what', () => {
-  expect(leftByItems({})).toMatchObject([
+  expect(itemLeaks({})).toMatchObject([
     {
       rule: 'missing-compensation',
       states: ['Orders', 'ChargeCard'],
@@ -58,9 +58,9 @@ test('the story says which item did what', () => {
 });
 
 test('items that follow each other are done before the next begins', () => {
-  const [{ story } = { story: [] }] = leftByItems({ MaxConcurrency: 1 });
-  const begins = story.findIndex((step) => step.includes('of item 2'));
-  expect(story.slice(0, begins)).toEqual([
+  const [{ story } = { story: [] }] = itemLeaks({ MaxConcurrency: 1 });
+  const secondItemAt = story.findIndex((step) => step.includes('of item 2'));
+  expect(story.slice(0, secondItemAt)).toEqual([
     'ChargeCard of item 1 succeeds',
     'Ship of item 1 succeeds',
   ]);
@@ -83,10 +83,10 @@ test('a task behind the Map undoes what all items have done', () => {
     }),
     'orders',
   );
-  const undoing = new Map([['ChargeCard', 'RefundAll']]);
-  const told = (undo: ReadonlyMap<string, string>) =>
-    workflowFindings(definition, { undoing: undo }).findings.map(({ story }) => story);
-  expect(told(undoing)).toEqual([
+  const compensations = new Map([['ChargeCard', 'RefundAll']]);
+  const findingsWith = (pairs: ReadonlyMap<string, string>) =>
+    workflowFindings(definition, { undoing: pairs }).findings.map(({ story }) => story);
+  expect(findingsWith(compensations)).toEqual([
     [
       'ChargeCard of item 1 succeeds',
       'ChargeCard of item 2 fails',

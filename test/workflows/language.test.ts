@@ -18,9 +18,9 @@ const task = (fields: object = {}) => ({
   Resource: 'arn:aws:lambda:eu-west-1:123456789012:function:f',
   ...('Next' in fields ? fields : { ...fields, End: true }),
 });
-const machine = (states: Readonly<Record<string, object>>, more: object = {}) =>
+const machine = (states: Readonly<Record<string, object>>, overrides: object = {}) =>
   readWorkflow(
-    JSON.stringify({ StartAt: Object.keys(states)[0], States: states, ...more }),
+    JSON.stringify({ StartAt: Object.keys(states)[0], States: states, ...overrides }),
     'test.json',
   );
 
@@ -85,8 +85,8 @@ describe('a definition within a template', () => {
     expect(() => readWorkflow(resource('DefinitionUri: order.asl.json'), 't.yaml')).toThrow(
       /the definition of Order is in order.asl.json; give that file/,
     );
-    const far = resource('DefinitionUri: far.json').replace('Order', 'Far');
-    const both = `${one}\n${far.replace('Resources:\n', '')}`;
+    const external = resource('DefinitionUri: far.json').replace('Order', 'Far');
+    const both = `${one}\n${external.replace('Resources:\n', '')}`;
     expect(() => readWorkflow(both, 't.yaml')).toThrow(/name .*t.yaml#Order, or far.json for Far/);
     expect(() => readWorkflow(both, 't.yaml#Far')).toThrow(/Far is in far.json; give that file/);
     expect(readWorkflow(both, 't.yaml#Order').StartAt).toBe('A');
@@ -128,8 +128,8 @@ describe('what the service refuses is refused', () => {
       /cannot use JSONPath/,
     ],
     [{ A: { Type: 'Parallel', End: true, Branches: [branch, branch] } }, {}, /has the same name/],
-  ])('%j', (states, more, reason) => {
-    expect(() => machine(states, more)).toThrow(reason);
+  ])('%j', (states, overrides, reason) => {
+    expect(() => machine(states, overrides)).toThrow(reason);
   });
   test('comments in JSON', () => {
     expect(() => readWorkflow('{\n// first\n"StartAt": "A"}', 'a.json')).toThrow(
@@ -139,7 +139,7 @@ describe('what the service refuses is refused', () => {
 });
 
 describe('a distributed Map', () => {
-  const map = (fields: object, catching: readonly string[] = []) =>
+  const map = (fields: object, caughtErrors: readonly string[] = []) =>
     machine({
       All: {
         Type: 'Map',
@@ -150,17 +150,23 @@ describe('a distributed Map', () => {
           StartAt: 'One',
           States: { One: task() },
         },
-        ...(catching.length > 0 && { Catch: [{ ErrorEquals: catching, Next: 'Caught' }] }),
+        ...(caughtErrors.length > 0 && { Catch: [{ ErrorEquals: caughtErrors, Next: 'Caught' }] }),
       },
       End: { Type: 'Succeed' },
       Caught: { Type: 'Pass', Result: 'caught', End: true },
     });
   const failing =
-    (...wrong: readonly Json[]): Services =>
+    (...failingInputs: readonly Json[]): Services =>
     (call) =>
-      wrong.includes(call.input) ? { result: { kind: 'throw', error: 'Odd' } } : answering(call);
-  const output = (fields: object, input: Json, services: Services, catching?: readonly string[]) =>
-    execute(map(fields, catching), { input, services }).output;
+      failingInputs.includes(call.input)
+        ? { result: { kind: 'throw', error: 'Odd' } }
+        : answering(call);
+  const output = (
+    fields: object,
+    input: Json,
+    services: Services,
+    caughtErrors?: readonly string[],
+  ) => execute(map(fields, caughtErrors), { input, services }).output;
 
   test('puts items into batches', () => {
     const batcher = { MaxItemsPerBatch: 2, BatchInput: { 'all.$': '$[0]' } };
@@ -177,9 +183,11 @@ describe('a distributed Map', () => {
     const failed = { Status: 'FAILED', Error: 'Odd', Cause: null };
     expect(output(tolerant, [1, 2, 3], failing(2))).toEqual([1, failed, 3]);
     expect(output(tolerant, [1, 2, 3], failing(2, 3), ['Odd'])).toBeUndefined();
-    const own = ['States.ExceedToleratedFailureThreshold'];
-    expect(output(tolerant, [1, 2, 3], failing(2, 3), own)).toBe('caught');
-    expect(output({ ToleratedFailureCount: 1 }, [1, 2, 3], failing(2, 3), own)).toBe('caught');
+    const thresholdErrors = ['States.ExceedToleratedFailureThreshold'];
+    expect(output(tolerant, [1, 2, 3], failing(2, 3), thresholdErrors)).toBe('caught');
+    expect(output({ ToleratedFailureCount: 1 }, [1, 2, 3], failing(2, 3), thresholdErrors)).toBe(
+      'caught',
+    );
   });
 
   test('reads items from the services', () => {
@@ -195,13 +203,13 @@ describe('a distributed Map', () => {
 describe('errors', () => {
   const heartbeat = { HeartbeatSeconds: 60, TimeoutSeconds: 600 };
   const caught = (name: string) => ({ Catch: [{ ErrorEquals: [name], Next: 'Caught' }] });
-  const silent: Services = () => ({ result: { kind: 'never' } });
+  const hanging: Services = () => ({ result: { kind: 'never' } });
 
   test.each(['States.HeartbeatTimeout', 'States.Timeout', 'States.ALL'])(
     'a missing heartbeat is taken by %s',
     (name) => {
       const states = { A: task({ ...heartbeat, ...caught(name) }), Caught: { Type: 'Succeed' } };
-      const { status, durationMs } = execute(machine(states), { services: silent });
+      const { status, durationMs } = execute(machine(states), { services: hanging });
       expect([status, durationMs]).toEqual(['SUCCEEDED', 60_000]);
     },
   );
@@ -211,7 +219,7 @@ describe('errors', () => {
       A: task({ TimeoutSeconds: 5, ...caught('States.HeartbeatTimeout') }),
       Caught: { Type: 'Succeed' },
     };
-    expect(execute(machine(states), { services: silent }).status).toBe('FAILED');
+    expect(execute(machine(states), { services: hanging }).status).toBe('FAILED');
   });
 
   test('a failed expression can be caught, and is told', () => {
@@ -314,11 +322,11 @@ describe('findings', () => {
       Undo: task({ Next: 'Failed' }),
       Failed: { Type: 'Fail' },
     };
-    const undoing = new Map([
+    const compensations = new Map([
       ['First', 'Undo'],
       ['Second', 'Undo'],
     ]);
-    const stories = workflowFindings(machine(states), { undoing }).findings.flatMap(
+    const stories = workflowFindings(machine(states), { undoing: compensations }).findings.flatMap(
       ({ kind, story }) => (kind === 'half done' ? [story.at(-1)] : []),
     );
     expect(stories).toEqual(['Second fails', 'Undo fails']);

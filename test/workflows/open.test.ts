@@ -7,7 +7,7 @@ import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
 const head = "document: { dsl: '1.0.3', namespace: test, name: test, version: '0.1.0' }\n";
 const read = (text: string) => readWorkflow(`${head}${text}`, 'test.yaml');
-const told = (text: string) =>
+const findingsOf = (text: string) =>
   workflowFindings(read(text)).findings.map(
     ({ kind, states, story }) =>
       `${kind}: ${states.join(', ')}${story.length > 0 ? ` (${story.at(-1)})` : ''}`,
@@ -21,38 +21,40 @@ test.runIf(hasSharedData('workflows/public'))(
       readWorkflow(readFileSync(shared, 'utf8'), shared),
     );
     expect(isComplete).toBe(true);
-    const words = findings.map(({ what }) => what).join('\n');
-    expect(words).toContain('startSession falls through to endSession');
-    expect(words).toContain('handleError is never reached');
+    const messages = findings.map(({ what }) => what).join('\n');
+    expect(messages).toContain('startSession falls through to endSession');
+    expect(messages).toContain('handleError is never reached');
   },
 );
 
-const call = (name: string, more = '') => `- ${name}: { call: http, with: {}${more} }`;
+const call = (name: string, fields = '') => `- ${name}: { call: http, with: {}${fields} }`;
 const order = (rest: string) =>
   `do:\n  ${call('reserveStock')}\n  ${call('chargeCard')}\n  ${rest}`;
 
 describe('the questions of States Language', () => {
   test('an event that never comes, with and without a limit', () => {
-    const listen = (more: string) =>
-      `do:\n  - answer: { listen: { to: { one: { with: { type: a } } } }${more} }`;
-    expect(told(listen(''))).toEqual(['waits: answer (answer gets no response)']);
-    expect(told(listen(', timeout: { after: PT1H }'))).toEqual([]);
+    const listen = (fields: string) =>
+      `do:\n  - answer: { listen: { to: { one: { with: { type: a } } } }${fields} }`;
+    expect(findingsOf(listen(''))).toEqual(['waits: answer (answer gets no response)']);
+    expect(findingsOf(listen(', timeout: { after: PT1H }'))).toEqual([]);
     expect(read(listen(', timeout: { after: { hours: 1 } }')).States.answer?.TimeoutSeconds).toBe(
       3600,
     );
   });
 
   test('a try that undoes its work, and one whose filter lets errors through', () => {
-    const tried = (errors: string) =>
+    const tryCatch = (errors: string) =>
       [
         'do:',
         '  - order:',
         `      try: [{ reserveStock: { call: http } }, { chargeCard: { call: http } }]`,
         `      catch: { ${errors}do: [{ releaseStock: { call: http } }, { sorry: { raise: { error: { status: 400 } } } }] }`,
       ].join('\n');
-    const last = (text: string) => told(text).filter((one) => one.startsWith('half done'));
-    expect(last(tried(''))).toEqual(['half done: releaseStock, reserveStock (releaseStock fails)']);
-    expect(last(tried('errors: { with: { status: 503 } }, '))).toEqual([
+    const last = (text: string) => findingsOf(text).filter((one) => one.startsWith('half done'));
+    expect(last(tryCatch(''))).toEqual([
+      'half done: releaseStock, reserveStock (releaseStock fails)',
+    ]);
+    expect(last(tryCatch('errors: { with: { status: 503 } }, '))).toEqual([
       'half done: chargeCard, reserveStock (chargeCard fails)',
       'half done: releaseStock, reserveStock (releaseStock fails)',
     ]);
@@ -74,7 +76,7 @@ describe('the questions of States Language', () => {
     expect(states.wait?.Seconds).toBe(90);
     expect(states.which).toMatchObject({ Choices: [{ Next: 'each' }], Default: 'failed' });
     expect(states.failed).toEqual({ Type: 'Fail', Error: 'status 500, title Odd' });
-    expect(told(text)).toContain('unreachable: unused');
+    expect(findingsOf(text)).toContain('unreachable: unused');
   });
 });
 
@@ -118,13 +120,13 @@ describe('the order of tasks', () => {
   });
 
   test('a retry needs a limit', () => {
-    const tried = (limit: string) =>
+    const tryCatch = (limit: string) =>
       `do: [{ order: { try: [{ chargeCard: { ${post} } }, { ship: { ${post} } }], catch: { retry: { delay: PT1S${limit} } } } }]`;
-    expect(rules(tried('')).toSorted()).toEqual([
+    expect(rules(tryCatch('')).toSorted()).toEqual([
       'duplicate-effect: order',
       'unbounded-loop: order',
     ]);
-    expect(rules(tried(', limit: { attempt: { count: 3 } }'))).not.toContain(
+    expect(rules(tryCatch(', limit: { attempt: { count: 3 } }'))).not.toContain(
       'unbounded-loop: order',
     );
   });

@@ -66,12 +66,12 @@ export function randomWorkflow(seed: number, size = 3): MachineDefinition {
       [done]: { Type: 'Succeed' },
       [failed]: { Type: 'Fail', Error: pick('Busy', 'Stopped') },
     };
-    let undo = failed;
+    let compensation = failed;
     for (const [index, name] of names.entries()) {
       const Next = names[index + 1] ?? done;
-      const caught = handlers([undo, undo, undo, failed, Next]);
+      const caught = handlers([compensation, compensation, compensation, failed, Next]);
       const inner = { ...caught, ResultPath: pick(null, null, '$'), Next };
-      const make: Record<string, () => State> = {
+      const builders: Record<string, () => State> = {
         Wait: () => ({ Type: 'Wait', Seconds: pick(1, 100), Next }),
         Pass: () => ({
           Type: 'Pass',
@@ -110,11 +110,11 @@ export function randomWorkflow(seed: number, size = 3): MachineDefinition {
             : { ItemProcessor: machine(depth - 1) }),
         }),
       };
-      states[name] = make[types[index] as string]?.() ?? { ...task(), ...caught, Next };
+      states[name] = builders[types[index] as string]?.() ?? { ...task(), ...caught, Next };
       if (types[index] !== 'Reserve') continue;
       const release = name.replace('Reserve', 'Release');
-      states[release] = { Type: 'Task', Resource: 'undo', ResultPath: null, Next: undo };
-      undo = release;
+      states[release] = { Type: 'Task', Resource: 'undo', ResultPath: null, Next: compensation };
+      compensation = release;
     }
     return { StartAt: names[0], States: states };
   };
@@ -123,11 +123,11 @@ export function randomWorkflow(seed: number, size = 3): MachineDefinition {
 }
 
 /** Latencies differ, so that branches interleave. Only a task with a limit or a callback stays silent. */
-export function randomServices(seed: number, canBeSilent: (task: string) => boolean): Services {
+export function randomServices(seed: number, canHang: (task: string) => boolean): Services {
   const random = seedrandom.alea(`services ${seed}`);
   return ({ stateName }) => {
     const [draw, afterMs] = [random(), 1 + random() * 500];
-    if (draw < 0.12 && canBeSilent(stateName)) return { result: { kind: 'never' } };
+    if (draw < 0.12 && canHang(stateName)) return { result: { kind: 'never' } };
     if (draw > 0.4) return { afterMs, result: { kind: 'return', value: {} } };
     return {
       afterMs,

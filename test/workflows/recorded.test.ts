@@ -6,11 +6,11 @@ import { choiceTables, differenceOf, recordedCases, runRecorded } from './record
 // The recordings stand beside the repository; without them these tests do not run, and say so as skipped.
 test.runIf(recordedCases.length > 0)('all recorded executions give the same events', () => {
   expect(recordedCases.length).toBeGreaterThan(200);
-  const different = recordedCases.flatMap((one) => {
+  const differences = recordedCases.flatMap((one) => {
     const difference = differenceOf(one, runRecorded(one));
     return difference === undefined ? [] : [`${one.id}: ${difference}`];
   });
-  expect(different).toEqual([]);
+  expect(differences).toEqual([]);
 });
 
 test.runIf(choiceTables.length > 0)('choice operators decide as the service does', () => {

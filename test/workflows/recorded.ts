@@ -37,9 +37,9 @@ export interface RecordedCase {
 }
 
 const folder = sharedPath('workflows/aws-histories');
-const isThere = hasSharedData('workflows/aws-histories');
+const hasHistories = hasSharedData('workflows/aws-histories');
 
-export const recordedCases: readonly RecordedCase[] = !isThere
+export const recordedCases: readonly RecordedCase[] = !hasHistories
   ? []
   : readdirSync(folder)
       .filter((file) => /\.(pure|tasks)\.json$/.test(file))
@@ -57,7 +57,7 @@ export interface ChoiceTable {
   }[];
 }
 
-export const choiceTables: readonly ChoiceTable[] = !isThere
+export const choiceTables: readonly ChoiceTable[] = !hasHistories
   ? []
   : (JSON.parse(
       readFileSync(join(folder, 'choice_operators.tables.json'), 'utf8'),
@@ -78,11 +78,11 @@ function servicesOf(stubs: readonly Stub[] = []): Services {
     if (stub.throw !== undefined) {
       const { error, cause } = stub.throw;
       const text = typeof cause === 'string' || cause === undefined ? cause : JSON.stringify(cause);
-      const why = {
+      const errorFields = {
         ...(error !== undefined && { error }),
         ...(text !== undefined && { cause: text }),
       };
-      return { ...submitted, result: { kind: 'throw', ...why } };
+      return { ...submitted, result: { kind: 'throw', ...errorFields } };
     }
     if (stub.timeout !== undefined || stub.never === true)
       return { ...submitted, result: { kind: 'never' } };
@@ -95,20 +95,20 @@ export function runRecorded({ definition, input, taskStubs }: RecordedCase): Exe
 }
 
 /** Strings that hold JSON are compared as JSON, and the number of redrives is left out. */
-function plain(value: unknown): unknown {
+function normalize(value: unknown): unknown {
   if (typeof value === 'string' && /^\s*[[{]/.test(value)) {
     try {
-      return plain(JSON.parse(value));
+      return normalize(JSON.parse(value));
     } catch {
       return value;
     }
   }
-  if (Array.isArray(value)) return value.map(plain);
+  if (Array.isArray(value)) return value.map(normalize);
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value)
       .filter(([name]) => name !== 'RedriveCount')
-      .map(([name, one]) => [name, plain(one)]),
+      .map(([name, one]) => [name, normalize(one)]),
   );
 }
 
@@ -135,7 +135,7 @@ function isSame(expected: unknown, found: unknown): boolean {
   );
 }
 
-const compared = [
+const comparedFields = [
   'type',
   'stateName',
   'input',
@@ -152,22 +152,22 @@ const compared = [
 ] as const;
 
 /** Errors whose causes are prose of the service. */
-const prose = ['States.Runtime', 'States.QueryEvaluationError'];
+const freeTextErrors = ['States.Runtime', 'States.QueryEvaluationError'];
 /** In concurrent sections these are not recorded, or depend on timing. */
-const loose = [
+const unorderedEvents = [
   'ParallelStateSucceeded',
   'ParallelStateFailed',
   'TaskStateAborted',
   'MapIterationAborted',
 ];
 
-function sameEvent(expected: JsonObject, event: HistoryEvent): string | undefined {
-  for (const name of compared) {
-    const [wanted, found] = [plain(expected[name]), plain(event[name])];
-    if (name === 'cause' && prose.includes(String(expected.error))) continue;
-    if (name === 'stateName' && wanted === undefined) continue;
-    if (!isSame(wanted, found))
-      return `${String(expected.type)} ${name}: expected ${JSON.stringify(wanted)}, found ${JSON.stringify(found)}`;
+function eventDifference(expected: JsonObject, event: HistoryEvent): string | undefined {
+  for (const name of comparedFields) {
+    const [expectedValue, found] = [normalize(expected[name]), normalize(event[name])];
+    if (name === 'cause' && freeTextErrors.includes(String(expected.error))) continue;
+    if (name === 'stateName' && expectedValue === undefined) continue;
+    if (!isSame(expectedValue, found))
+      return `${String(expected.type)} ${name}: expected ${JSON.stringify(expectedValue)}, found ${JSON.stringify(found)}`;
   }
   return undefined;
 }
@@ -182,7 +182,7 @@ export function differenceOf(recorded: RecordedCase, result: ExecutionResult): s
     for (const [index, event] of expected.events.entries()) {
       const found = result.events[index];
       if (found === undefined) return `no event ${index + 1} ${String(event.type)}`;
-      const difference = sameEvent(event, found);
+      const difference = eventDifference(event, found);
       if (difference !== undefined) return `event ${index + 1}: ${difference}`;
     }
     return expected.events.length === result.events.length
@@ -190,12 +190,12 @@ export function differenceOf(recorded: RecordedCase, result: ExecutionResult): s
       : `${result.events.length} events, expected ${expected.events.length}`;
   }
   // Events of branches interleave freely: each expected one must be there, and no other.
-  const left = result.events.filter(({ type }) => !loose.includes(type));
+  const left = result.events.filter(({ type }) => !unorderedEvents.includes(type));
   for (const event of expected.events) {
-    if (loose.includes(String(event.type))) continue;
-    const place = left.findIndex((one) => sameEvent(event, one) === undefined);
-    if (place < 0) return `not found: ${JSON.stringify(event).slice(0, 300)}`;
-    left.splice(place, 1);
+    if (unorderedEvents.includes(String(event.type))) continue;
+    const position = left.findIndex((one) => eventDifference(event, one) === undefined);
+    if (position < 0) return `not found: ${JSON.stringify(event).slice(0, 300)}`;
+    left.splice(position, 1);
   }
   return left.length === 0 ? undefined : `too many: ${left.map(({ type }) => type).join(', ')}`;
 }

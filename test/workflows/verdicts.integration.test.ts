@@ -20,14 +20,15 @@ test.each([
       stopAtViolation: false,
       maxStates: 3000,
     });
-    const has = (pattern: RegExp): boolean =>
+    const hasFinding = (pattern: RegExp): boolean =>
       findings.some(({ rule, what }) => pattern.test(`${rule}: ${what}`));
     /** `proves`: findings that imply a violation. `explains`: findings of which a violation implies one. */
     const compare = (name: string, proves: RegExp, explains: RegExp): void => {
       const verdict = properties.find((one) => one.name === name)?.verdict;
-      if (verdict === 'holds') expect(has(proves), `seed ${seed}: ${name} holds`).toBe(false);
+      if (verdict === 'holds')
+        expect(hasFinding(proves), `seed ${seed}: ${name} holds`).toBe(false);
       if (verdict === 'violated')
-        expect(has(explains), `seed ${seed}: ${name} is violated`).toBe(true);
+        expect(hasFinding(explains), `seed ${seed}: ${name} is violated`).toBe(true);
       seen.add(`${name}: ${verdict}`);
     };
     compare(
@@ -47,7 +48,7 @@ test.each([
 });
 
 test('a check of a chain, in which hundreds of links come into use one by one, counts every state once', () => {
-  const statesOf = (length: number): number => {
+  const stateCount = (length: number): number => {
     const states = Array.from({ length }, (_, index) => [
       `Step${index}`,
       {
@@ -59,6 +60,6 @@ test('a check of a chain, in which hundreds of links come into use one by one, c
     return check(workflowSystem({ StartAt: 'Step0', States: Object.fromEntries(states) }, 'chain'))
       .distinct;
   };
-  const [two, three] = [statesOf(2), statesOf(3)];
-  expect(statesOf(220)).toBe(two + 218 * (three - two));
+  const [two, three] = [stateCount(2), stateCount(3)];
+  expect(stateCount(220)).toBe(two + 218 * (three - two));
 });

@@ -10,11 +10,11 @@ import { deepSized } from '../sizes.ts';
 import { definitions } from './generated.ts';
 import { recordedCases } from './recorded.ts';
 
-const again = (definition: MachineDefinition, format: 'json' | 'yaml'): MachineDefinition =>
+const roundTrip = (definition: MachineDefinition, format: 'json' | 'yaml'): MachineDefinition =>
   readWorkflow(writeWorkflow(definition, format), `test.${format}`);
 
 /** Texts that a careless writer changes: what looks like another type, a tag, an anchor, or a placeholder. */
-const texts = fc.oneof(
+const trickyStrings = fc.oneof(
   fc.string({ unit: 'grapheme' }),
   fc.constantFrom(
     'yes',
@@ -47,25 +47,30 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
   test('generated definitions stay the same, whatever texts stand in them', () => {
     const all = definitions(['Task', 'Pass', 'Wait', 'Choice', 'Map', 'Parallel']);
     fc.assert(
-      fc.property(all, texts, fc.dictionary(texts, fc.jsonValue()), (definition, text, value) => {
-        const { StartAt: start, States: states } = definition as {
-          StartAt: string;
-          States: JsonObject;
-        };
-        const first = states[start] as JsonObject;
-        const changed = {
-          ...definition,
-          Comment: text,
-          States: {
-            ...states,
-            [start]: { ...first, Comment: text },
-            Extra: { Type: 'Pass', Result: value, End: true },
-          },
-        } as unknown as MachineDefinition;
-        const read = again(changed, format);
-        expect(read).toEqual(JSON.parse(JSON.stringify(changed)));
-        expect(JSON.stringify(read)).toBe(JSON.stringify(changed));
-      }),
+      fc.property(
+        all,
+        trickyStrings,
+        fc.dictionary(trickyStrings, fc.jsonValue()),
+        (definition, text, value) => {
+          const { StartAt: start, States: states } = definition as {
+            StartAt: string;
+            States: JsonObject;
+          };
+          const first = states[start] as JsonObject;
+          const changed = {
+            ...definition,
+            Comment: text,
+            States: {
+              ...states,
+              [start]: { ...first, Comment: text },
+              Extra: { Type: 'Pass', Result: value, End: true },
+            },
+          } as unknown as MachineDefinition;
+          const read = roundTrip(changed, format);
+          expect(read).toEqual(JSON.parse(JSON.stringify(changed)));
+          expect(JSON.stringify(read)).toBe(JSON.stringify(changed));
+        },
+      ),
       { seed: 7, numRuns: deepSized(500, 40) },
     );
   });
@@ -73,7 +78,7 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
   test('a placeholder for a number stays one, and is filled in as a number', () => {
     const wait = { Type: 'Wait', Seconds: `\${Pause}`, End: true };
     const definition = { StartAt: 'A', States: { A: wait } } as unknown as MachineDefinition;
-    expect(again(definition, format)).toEqual(definition);
+    expect(roundTrip(definition, format)).toEqual(definition);
     const filled = writeWorkflow(definition, format).replace(`\${Pause}`, '5');
     expect(readWorkflow(filled, 'filled').States.A?.Seconds).toBe(5);
   });
@@ -87,7 +92,7 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
         readWorkflow(readFileSync(join(folder, file), 'utf8'), file),
       );
       for (const one of [...read, ...recordedCases.map(({ definition }) => definition)])
-        expect(again(one, format)).toEqual(one);
+        expect(roundTrip(one, format)).toEqual(one);
     },
   );
 });

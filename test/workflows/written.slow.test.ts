@@ -9,10 +9,10 @@ import {
   functions,
   maps,
   task,
-  type Written,
+  type WorkflowCase,
 } from './written.ts';
 
-const machineOf = ({ states, machine }: Pick<Written, 'states' | 'machine'>) =>
+const machineOf = ({ states, machine }: Pick<WorkflowCase, 'states' | 'machine'>) =>
   readWorkflow(
     JSON.stringify({ StartAt: Object.keys(states)[0], States: states, ...machine }),
     'test.json',
@@ -21,9 +21,9 @@ const machineOf = ({ states, machine }: Pick<Written, 'states' | 'machine'>) =>
 describe.each(Object.entries({ dataFlow, functions, choices, errors, maps, expressions }))(
   '%s',
   (_, cases) => {
-    test.each(Object.entries(cases))('%s', (_name, written) => {
-      const { input = {}, services = answering, output, error, seconds } = written;
-      const definition = machineOf(written);
+    test.each(Object.entries(cases))('%s', (_name, testCase) => {
+      const { input = {}, services = answering, output, error, seconds } = testCase;
+      const definition = machineOf(testCase);
       const result = execute(definition, { input, services });
       const failure = result.error ?? (result.status === 'SUCCEEDED' ? undefined : result.status);
       expect(failure ?? result.output).toEqual(error ?? output);
@@ -41,12 +41,12 @@ const repeated = (name: string): string => {
 };
 
 describe('what the service refuses is refused with its place', () => {
-  const refused = (state: object, machine: object = {}) => {
+  const rejectionOf = (state: object, machine: object = {}) => {
     try {
       machineOf({ states: { A: { End: true, ...state } }, machine });
       return 'accepted';
-    } catch (mistake) {
-      return (mistake as Error).message;
+    } catch (invalidCase) {
+      return (invalidCase as Error).message;
     }
   };
   const jsonata = { QueryLanguage: 'JSONata' };
@@ -90,7 +90,7 @@ describe('what the service refuses is refused with its place', () => {
     [{ Type: 'Pass' }, { QueryLanguage: 'SQL' }, 'QueryLanguage: it is "SQL"'],
     [{ Type: 'Pass', Output: { a: '{% (1 %}' } }, jsonata, 'States.A.Output.a: it is not JSONata'],
   ])('%j', (state, machine, reason) => {
-    expect(refused(state, machine)).toContain(reason);
+    expect(rejectionOf(state, machine)).toContain(reason);
   });
 
   test.each([
@@ -111,7 +111,9 @@ describe('what the service refuses is refused with its place', () => {
 
   test('a placeholder is filled in later', () => {
     const parameters = { 'a.$': `\${Path}`, b: '{% (1 %}' };
-    expect(refused({ Type: 'Pass', Parameters: parameters })).toBe('accepted');
-    expect(refused({ Type: 'Pass', Output: `{% $a + \${Number} %}` }, jsonata)).toBe('accepted');
+    expect(rejectionOf({ Type: 'Pass', Parameters: parameters })).toBe('accepted');
+    expect(rejectionOf({ Type: 'Pass', Output: `{% $a + \${Number} %}` }, jsonata)).toBe(
+      'accepted',
+    );
   });
 });

@@ -3,7 +3,7 @@
 // "Recorded" are executions of the service that others published: github.com/sustinbebustin/understudy (November 2026).
 import { answering, type Json, type Services } from '../../src/workflows/index.ts';
 
-export interface Written {
+export interface WorkflowCase {
   readonly states: Readonly<Record<string, object>>;
   readonly input?: Json;
   /** What the execution gives, or the name of the error that it ends with. */
@@ -23,9 +23,9 @@ export const task = (fields: object = {}) => ({
 });
 const pass = (fields: object) => ({ Type: 'Pass', ...end, ...fields });
 const one = (state: object) => ({ StartAt: 'Inner', States: { Inner: state } });
-const caughtBy = (error: string, more: object = {}) => ({
+const caughtBy = (error: string, overrides: object = {}) => ({
   Next: 'Caught',
-  Catch: [{ ErrorEquals: [error], Next: 'Caught', ...more }],
+  Catch: [{ ErrorEquals: [error], Next: 'Caught', ...overrides }],
 });
 const Caught = { Type: 'Succeed' };
 /** A state within a Parallel that takes every error it can. */
@@ -41,17 +41,17 @@ const failing = (...errors: readonly string[]): Services => {
     return error === undefined ? answering(call) : { result: { kind: 'throw', error } };
   };
 };
-const silent: Services = () => ({ result: { kind: 'never' } });
+const hanging: Services = () => ({ result: { kind: 'never' } });
 const after =
   (seconds: number): Services =>
   (call) => ({ ...answering(call), afterMs: seconds * 1000 });
-const call = (text: string, input: Json, output: Json): Written => ({
+const call = (text: string, input: Json, output: Json): WorkflowCase => ({
   states: { A: pass({ Parameters: { 'r.$': text } }) },
   input,
   output: { r: output },
 });
 
-export const dataFlow: Readonly<Record<string, Written>> = {
+export const dataFlow: Readonly<Record<string, WorkflowCase>> = {
   'all five fields of a task': {
     states: {
       A: task({
@@ -154,7 +154,7 @@ export const dataFlow: Readonly<Record<string, Written>> = {
   },
 };
 
-export const functions: Readonly<Record<string, Written>> = {
+export const functions: Readonly<Record<string, WorkflowCase>> = {
   'Format with escapes': call(
     "States.Format('\\{\\} \\'{}\\' \\\\{} {}', $.a, $.b, null)",
     { a: 'x', b: { c: [1, 'd'] } },
@@ -198,7 +198,7 @@ export const functions: Readonly<Record<string, Written>> = {
       'States.MathAdd(2147483647, 1)',
       "States.Format('{} {}', 1)",
       'States.JsonMerge($.o, $.o, true)',
-    ].map((text): readonly [string, Written] => [
+    ].map((text): readonly [string, WorkflowCase] => [
       `${text} ends the execution, whatever is caught`,
       {
         states: guarded(pass({ Parameters: { 'r.$': text } })),
@@ -209,7 +209,7 @@ export const functions: Readonly<Record<string, Written>> = {
   ),
 };
 
-const chosen = (rule: object, input: Json, holds: boolean): Written => ({
+const chosen = (rule: object, input: Json, holds: boolean): WorkflowCase => ({
   states: {
     C: { Type: 'Choice', Choices: [{ ...rule, Next: 'Yes' }], Default: 'No' },
     Yes: pass({ Result: true }),
@@ -220,7 +220,7 @@ const chosen = (rule: object, input: Json, holds: boolean): Written => ({
 });
 const at = (Variable: string, rule: object) => ({ Variable, ...rule });
 
-export const choices: Readonly<Record<string, Written>> = {
+export const choices: Readonly<Record<string, WorkflowCase>> = {
   'a pattern with many stars, in no time': {
     states: {
       A: {
@@ -285,7 +285,7 @@ export const choices: Readonly<Record<string, Written>> = {
   },
 };
 
-const retrying = (retry: readonly object[], ...errors: readonly string[]): Written => ({
+const retrying = (retry: readonly object[], ...errors: readonly string[]): WorkflowCase => ({
   states: {
     A: task({ Retry: retry, Catch: caughtBy('States.ALL').Catch }),
     Caught: pass({ Result: 'caught' }),
@@ -294,7 +294,7 @@ const retrying = (retry: readonly object[], ...errors: readonly string[]): Writt
 });
 const all = { ErrorEquals: ['States.ALL'] };
 
-export const errors: Readonly<Record<string, Written>> = {
+export const errors: Readonly<Record<string, WorkflowCase>> = {
   'each Retrier counts for itself': {
     ...retrying(
       [
@@ -355,14 +355,14 @@ export const errors: Readonly<Record<string, Written>> = {
   },
   'States.TaskFailed is no time-out': {
     states: { A: task({ TimeoutSeconds: 9, ...caughtBy('States.TaskFailed') }), Caught },
-    services: silent,
+    services: hanging,
     error: 'States.Timeout',
     seconds: 9,
   },
   'the limit of the workflow is not caught': {
     states: { A: task(caughtBy('States.ALL')), Caught },
     machine: { TimeoutSeconds: 30 },
-    services: silent,
+    services: hanging,
     error: 'TIMED_OUT',
     seconds: 30,
   },
@@ -396,14 +396,20 @@ const each = (state: object, mode?: string) => ({
 const mapped = (fields: object, state: object = { Type: 'Succeed' }, mode?: string) => ({
   M: { Type: 'Map', ...end, ItemProcessor: each(state, mode), ...fields },
 });
-const tolerant = (fields: object, input: Json, ...wrong: readonly Json[]): Written => ({
+const tolerant = (
+  fields: object,
+  input: Json,
+  ...failingInputs: readonly Json[]
+): WorkflowCase => ({
   states: mapped(fields, task(), 'DISTRIBUTED'),
   input,
-  services: (called) =>
-    wrong.includes(called.input) ? { result: { kind: 'throw', error: 'Odd' } } : answering(called),
+  services: (invocation) =>
+    failingInputs.includes(invocation.input)
+      ? { result: { kind: 'throw', error: 'Odd' } }
+      : answering(invocation),
 });
 
-export const maps: Readonly<Record<string, Written>> = {
+export const maps: Readonly<Record<string, WorkflowCase>> = {
   'items with their index and something of the whole': {
     states: mapped({
       ItemsPath: '$.items',
@@ -490,13 +496,13 @@ export const maps: Readonly<Record<string, Written>> = {
 };
 
 const jsonata = { machine: { QueryLanguage: 'JSONata' } };
-const query = (text: string, output: Json): Written => ({
+const query = (text: string, output: Json): WorkflowCase => ({
   ...jsonata,
   states: { A: pass({ Output: `{% ${text} %}` }) },
   output,
 });
 
-export const expressions: Readonly<Record<string, Written>> = {
+export const expressions: Readonly<Record<string, WorkflowCase>> = {
   'an expression without end': {
     states: { A: pass({ Output: '{% ($f := function($n) { $f($n + 1) }; $f(0)) %}' }) },
     machine: { QueryLanguage: 'JSONata' },

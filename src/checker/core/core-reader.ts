@@ -28,7 +28,7 @@ const logCapacity = 4096;
 /** A predicate's decision tree, and the address at which the WebAssembly core reads its root. */
 interface InstalledTree {
   readonly tree: DecisionTree;
-  readonly isOfStep: boolean;
+  readonly isStepPredicate: boolean;
   readonly at: number;
 }
 
@@ -51,7 +51,7 @@ export class CoreReader
   #watched: ReturnType<ReaderCallbacks<Decisions, Cursor>['watched']> | undefined;
   /** The trees of state predicates, then those of transition predicates. */
   #installed: readonly InstalledTree[] = [];
-  #statesWatched = 0;
+  #statePredicateCount = 0;
   /** Placeholder trees for predicates that read histories, which have no decision tree. */
   readonly #trees = new Map<object, DecisionTree>();
   /** A buffer for encoding one decision tree node: its function id, its column, and its inline branches. */
@@ -66,19 +66,23 @@ export class CoreReader
     const { core, tables } = options;
     const { kept } = callbacks;
     this.#forbiddenOf = kept?.forbidden ?? (() => 0);
-    const ofLabel = (part: ((label: Decisions) => number) | undefined): number =>
+    const registerLabelFunction = (part: ((label: Decisions) => number) | undefined): number =>
       part === undefined ? 0 : tables.function((label) => part(tables.label(label)));
-    core.keepSteps(kept === undefined ? 0 : 1, ofLabel(kept?.forbidden), ofLabel(kept?.fairness));
+    core.keepSteps(
+      kept === undefined ? 0 : 1,
+      registerLabelFunction(kept?.forbidden),
+      registerLabelFunction(kept?.fairness),
+    );
   }
 
-  advance(from: number, to: number, most: number): number {
+  advance(from: number, to: number, maxRows: number): number {
     const { core, tables, pool } = this.#options;
     core.reportAll(0);
     tables.addLinks();
     this.#watch();
-    const [end, places] = pool?.at(from, core.needsAll()) ?? [to, 0];
+    const [end, resultTable] = pool?.at(from, core.needsAll()) ?? [to, 0];
     try {
-      return this.#advance(from, Math.min(to, end), most, places);
+      return this.#advance(from, Math.min(to, end), maxRows, resultTable);
     } finally {
       this.takeLog();
     }
@@ -88,11 +92,11 @@ export class CoreReader
    * Expands a range of states. If the core needs a JavaScript callback while successors of earlier states are still
    * buffered, it flushes those, and the current state is expanded again.
    */
-  #advance(from: number, to: number, most: number, places: number): number {
+  #advance(from: number, to: number, maxRows: number, resultTable: number): number {
     const { core } = this.#options;
     for (let next = from; ; next = core.sourceNow()) {
       try {
-        return core.advance(next, to, most, places);
+        return core.advance(next, to, maxRows, resultTable);
       } catch (error) {
         if (error !== retryExpansion) throw error;
       }
@@ -112,18 +116,21 @@ export class CoreReader
   }
 
   /** Evaluates one predicate after a miss in its decision tree. The other predicates are usually cached. */
-  evaluate(functionId: number, isOfStep: number): number {
+  evaluate(functionId: number, isStepPredicate: number): number {
     pollBudget(8);
     const installed = this.#installed[
-      isOfStep === 1 ? this.#statesWatched + functionId : functionId
+      isStepPredicate === 1 ? this.#statePredicateCount + functionId : functionId
     ] as InstalledTree;
     const { core, rows, view } = this.#options;
     const target = view(core.targetNow());
-    const result = installed.tree.answer(isOfStep === 1 ? view(core.sourceNow()) : target, target);
+    const result = installed.tree.evaluate(
+      isStepPredicate === 1 ? view(core.sourceNow()) : target,
+      target,
+    );
     rows.memory[installed.at] = this.#wordOf(
       installed.tree,
       installed.tree.root,
-      installed.isOfStep,
+      installed.isStepPredicate,
     );
     return result ? resultCodes.yes : resultCodes.no;
   }
@@ -154,11 +161,11 @@ export class CoreReader
       (at) => memory[log + at] as number,
     ) as [...[number, number, number, number]];
     memory.fill(0, log, log + logHeaderWords);
-    const list = (functionId: number, length: number): Int32Array => {
-      const begin = log + logHeaderWords + functionId * logCapacity;
+    const list = (listIndex: number, length: number): Int32Array => {
+      const begin = log + logHeaderWords + listIndex * logCapacity;
       return memory.subarray(begin, begin + length);
     };
-    const taken: SearchLog = {
+    const searchLog: SearchLog = {
       generated,
       parents: list(0, states),
       marks: list(1, states),
@@ -167,7 +174,7 @@ export class CoreReader
       fairness: list(4, steps),
       ends: list(5, ends),
     };
-    this.#callbacks.take(taken);
+    this.#callbacks.take(searchLog);
   }
 
   /** Copies the predicates that can still change a verdict to the core, and updates the roots of their trees. */
@@ -189,70 +196,74 @@ export class CoreReader
         })),
       ];
       const steps = watched.steps.map((predicate) => this.#treeOf(predicate));
-      const ofStates = tables.write([
+      const stateTable = tables.write([
         states.length,
         ...states.flatMap(({ usual, mark }) => [resultCodes.unknown, usual, mark]),
       ]);
-      const ofSteps = tables.write([steps.length, ...steps.map(() => resultCodes.unknown)]);
+      const stepTable = tables.write([steps.length, ...steps.map(() => resultCodes.unknown)]);
       this.#installed = [
-        ...states.map(({ tree }, place) => ({
+        ...states.map(({ tree }, index) => ({
           tree,
-          isOfStep: false,
-          at: ofStates + 1 + 3 * place,
+          isStepPredicate: false,
+          at: stateTable + 1 + 3 * index,
         })),
-        ...steps.map((tree, place) => ({ tree, isOfStep: true, at: ofSteps + 1 + place })),
+        ...steps.map((tree, index) => ({ tree, isStepPredicate: true, at: stepTable + 1 + index })),
       ];
-      this.#statesWatched = states.length;
-      core.watch(ofStates, ofSteps);
+      this.#statePredicateCount = states.length;
+      core.watch(stateTable, stepTable);
     }
-    for (const { tree, isOfStep, at } of this.#installed)
-      rows.memory[at] = this.#wordOf(tree, tree.root, isOfStep);
+    for (const { tree, isStepPredicate, at } of this.#installed)
+      rows.memory[at] = this.#wordOf(tree, tree.root, isStepPredicate);
   }
 
   #treeOf(predicate: (state: never, after: never) => boolean): DecisionTree {
-    const known = treeOf(predicate) ?? this.#trees.get(predicate);
-    if (known !== undefined) return known;
-    const remembered = cachedPredicate(
+    const cached = treeOf(predicate) ?? this.#trees.get(predicate);
+    if (cached !== undefined) return cached;
+    const memoized = cachedPredicate(
       this.#options.queries,
       predicate as unknown as Parameters<typeof cachedPredicate>[1],
     );
-    const tree = treeOf(remembered) as DecisionTree;
+    const tree = treeOf(memoized) as DecisionTree;
     this.#trees.set(predicate, tree);
     return tree;
   }
 
   /** Encodes a decision tree node for the core: a result code for a leaf, or else the address of the node's copy. */
-  #wordOf(tree: DecisionTree, node: Branch | undefined, isOfStep: boolean): number {
+  #wordOf(tree: DecisionTree, node: Branch | undefined, isStepPredicate: boolean): number {
     if (node === undefined) return resultCodes.unknown;
     if (typeof node === 'boolean') return node ? resultCodes.yes : resultCodes.no;
     if (node.number === 0) {
       const { tables } = this.#options;
       const { column, side } = node.query;
-      this.#node[0] = tables.function((value) => this.#next(tree, node, value, isOfStep));
-      this.#node[1] = isOfStep && side === 0 ? ~column : column;
+      this.#node[0] = tables.function((value) => this.#next(tree, node, value, isStepPredicate));
+      this.#node[1] = isStepPredicate && side === 0 ? ~column : column;
       node.number = tables.write(this.#node);
     }
     return node.number;
   }
 
-  #next(tree: DecisionTree, node: InnerNode, value: number, isOfStep: boolean): number {
+  #next(tree: DecisionTree, node: InnerNode, value: number, isStepPredicate: boolean): number {
     const result = node.query.of(value);
     if (node.after(result) === undefined) {
       const { core, view } = this.#options;
       const target = view(core.targetNow());
-      tree.setLookupCount(core.evaluatedCount(isOfStep ? 1 : 0));
-      tree.answer(isOfStep ? view(core.sourceNow()) : target, target);
+      tree.setLookupCount(core.evaluatedCount(isStepPredicate ? 1 : 0));
+      tree.evaluate(isStepPredicate ? view(core.sourceNow()) : target, target);
     }
     // The tree has no root if caching was disabled for its predicate.
-    return this.#wordOf(tree, tree.root === undefined ? undefined : node.after(result), isOfStep);
+    return this.#wordOf(
+      tree,
+      tree.root === undefined ? undefined : node.after(result),
+      isStepPredicate,
+    );
   }
 
   /** Re-evaluates the cached predicates, to detect a predicate that depends on data outside the model's state. */
-  #compare(isOfStep: boolean): void {
+  #compare(isStepPredicate: boolean): void {
     const { core, view } = this.#options;
     const target = view(core.targetNow());
-    const source = isOfStep ? view(core.sourceNow()) : target;
+    const source = isStepPredicate ? view(core.sourceNow()) : target;
     for (const one of this.#installed)
-      if (one.isOfStep === isOfStep) one.tree.compare(source, target);
+      if (one.isStepPredicate === isStepPredicate) one.tree.compare(source, target);
   }
 }

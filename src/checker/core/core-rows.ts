@@ -6,8 +6,8 @@ import { SystemChanged } from '../search/space.ts';
 import type { Core } from './instance.ts';
 
 const chunkBits = 14;
-const rowsInChunk = 1 << chunkBits;
-const chunkMask = rowsInChunk - 1;
+const rowsPerChunk = 1 << chunkBits;
+const chunkMask = rowsPerChunk - 1;
 /** The number of words that are read at a time. */
 const wordsPerRead = 1 << 18;
 /** The size of one column's entry in a layout, in words. */
@@ -31,7 +31,7 @@ export class CoreRows implements Rows {
   readonly #core: Core;
   readonly #chunks: number;
   readonly #maxColumns: number;
-  readonly #widens: () => void;
+  readonly #onAddColumn: () => void;
   #layout: RowLayout;
   /** The width of each column in bits, from which the layout is computed. */
   #widths: readonly number[] = [];
@@ -47,10 +47,10 @@ export class CoreRows implements Rows {
   #slab = new Int32Array(0);
   #slabUsed = 0;
 
-  /** The `widens` callback runs before a column is added. */
-  constructor(core: Core, columns: number, maxColumns: number, widens: () => void) {
+  /** The `onAddColumn` callback runs before a column is added. */
+  constructor(core: Core, columns: number, maxColumns: number, onAddColumn: () => void) {
     this.#core = core;
-    this.#widens = widens;
+    this.#onAddColumn = onAddColumn;
     this.#maxColumns = maxColumns;
     this.#layout = new RowLayout([]);
     core.prepare(maxColumns);
@@ -64,13 +64,13 @@ export class CoreRows implements Rows {
   }
 
   /** Recreates the view of the core's memory after that memory has grown. */
-  renew(): void {
+  refreshView(): void {
     this.memory = new Int32Array(this.#core.memory.buffer);
   }
 
   addColumn(): number {
     if (this.#requested === this.#columns) {
-      this.#widens();
+      this.#onAddColumn();
       const spare = this.#columns < preallocationThreshold ? 0 : this.#columns >> 3;
       const columnCount = Math.max(
         this.#columns + 1,
@@ -141,27 +141,27 @@ export class CoreRows implements Rows {
     return this.#core.add();
   }
 
-  /** Writes the layout for {@link expect}, and then all rows as they are in memory. */
+  /** Writes the layout for {@link readLayout}, and then all rows as they are in memory. */
   writeTo(to: Sink): void {
     const { size, memory } = this;
     const largest = this.#largest();
     // A column that has been zero in every row may not be in the layout yet.
     const widths = largest.map((_, column) => this.#widths[column] ?? 0);
     to.write(Int32Array.of(largest.length, ...widths, ...largest));
-    for (let from = 0; from < size; from += rowsInChunk) {
+    for (let from = 0; from < size; from += rowsPerChunk) {
       const at = memory[this.#chunks + (from >>> chunkBits)] as number;
-      to.write(memory.subarray(at, at + Math.min(size - from, rowsInChunk) * this.#layout.words));
+      to.write(memory.subarray(at, at + Math.min(size - from, rowsPerChunk) * this.#layout.words));
     }
   }
 
   /** Adopts the layout of the saved rows. Must be called before any row is added. */
-  expect(from: Source): void {
+  readLayout(from: Source): void {
     const columns = readWord(from);
     for (; this.#columns < columns; this.#columns++) this.#core.addColumn();
     const [widths, largest] = [new Int32Array(columns), new Int32Array(columns)];
     from.read(widths);
     from.read(largest);
-    this.#lay([...widths], [...largest]);
+    this.#applyLayout([...widths], [...largest]);
   }
 
   /**
@@ -170,18 +170,18 @@ export class CoreRows implements Rows {
   readFrom(from: Source, begin: number, end: number): void {
     const { words } = this.#layout;
     const rows = Math.floor(wordsPerRead / words);
-    const piece = new Int32Array(Math.min(rows, end - begin) * words);
+    const buffer = new Int32Array(Math.min(rows, end - begin) * words);
     for (let next = begin; next < end; ) {
       const exists = next < this.size;
       const at = exists ? this.#at(next) : this.#core.rowWriteAddress();
-      const inChunk = rowsInChunk - (next & chunkMask);
-      const count = Math.min(rows, inChunk, (exists ? Math.min(this.size, end) : end) - next);
-      const part = piece.subarray(0, count * words);
+      const leftInChunk = rowsPerChunk - (next & chunkMask);
+      const count = Math.min(rows, leftInChunk, (exists ? Math.min(this.size, end) : end) - next);
+      const part = buffer.subarray(0, count * words);
       from.read(part);
       if (!exists) {
         this.memory.set(part, at);
         this.#core.takeRows(count);
-      } else if (part.some((word, place) => word !== this.memory[at + place]))
+      } else if (part.some((word, offset) => word !== this.memory[at + offset]))
         throw new SystemChanged();
       next += count;
     }
@@ -199,10 +199,10 @@ export class CoreRows implements Rows {
   /** Gives each column as many bits as its largest value needs. */
   widen(): void {
     const largest = this.#largest();
-    const widths = this.size < smallRowCount ? largest.map(bitsOf) : this.#withRoom(largest);
-    const least = this.#columns > preallocationThreshold ? spareBits : 0;
-    this.#lay(
-      widths.map((bits) => Math.max(bits, least)),
+    const widths = this.size < smallRowCount ? largest.map(bitsOf) : this.#withSpareBits(largest);
+    const minBits = this.#columns > preallocationThreshold ? spareBits : 0;
+    this.#applyLayout(
+      widths.map((bits) => Math.max(bits, minBits)),
       largest,
     );
   }
@@ -211,36 +211,36 @@ export class CoreRows implements Rows {
    * The new column widths for a large table, where repacking is expensive. Each used column gets a spare bit. A column
    * that has overflowed is likely to do so again, so it gets more, as long as that adds no word to a row.
    */
-  #withRoom(largest: readonly number[]): readonly number[] {
-    const places = this.#core.layoutTable();
+  #withSpareBits(largest: readonly number[]): readonly number[] {
+    const layoutAddress = this.#core.layoutTable();
     for (const [column, value] of largest.entries())
-      if (value > (this.memory[places + column * layoutEntryWords + 2] as number))
+      if (value > (this.memory[layoutAddress + column * layoutEntryWords + 2] as number))
         this.#outgrown.add(column);
     let widths = largest.map((value) => (value === 0 ? 0 : bitsWith(1, value)));
     const { words } = new RowLayout(widths);
     for (const column of this.#outgrown)
-      for (let more = 1; more <= maxExtraBits; more++) {
-        const wider = widths.with(column, bitsWith(1 + more, largest[column] as number));
+      for (let extraBits = 1; extraBits <= maxExtraBits; extraBits++) {
+        const wider = widths.with(column, bitsWith(1 + extraBits, largest[column] as number));
         if (new RowLayout(wider).words === words) widths = wider;
       }
     return widths;
   }
 
   #largest(): readonly number[] {
-    const places = this.#core.layoutTable();
+    const layoutAddress = this.#core.layoutTable();
     return Array.from(
       { length: this.#columns },
-      (_, column) => this.memory[places + column * layoutEntryWords + 3] as number,
+      (_, column) => this.memory[layoutAddress + column * layoutEntryWords + 3] as number,
     );
   }
 
-  #lay(widths: readonly number[], largest: readonly number[]): void {
+  #applyLayout(widths: readonly number[], largest: readonly number[]): void {
     const layout = new RowLayout(widths);
     const next = this.#core.nextLayout();
     for (const [column, value] of largest.entries()) {
       const mask = (layout.mask[column] as number) & largestMask;
-      const place = [layout.word[column] as number, layout.shift[column] as number, mask, value];
-      this.memory.set(place, next + column * layoutEntryWords);
+      const offset = [layout.word[column] as number, layout.shift[column] as number, mask, value];
+      this.memory.set(offset, next + column * layoutEntryWords);
     }
     this.#core.relayout(layout.words);
     this.#widths = widths;

@@ -20,7 +20,7 @@ import {
 import { type SpaceOptions, SystemSpace } from '../states/system-space.ts';
 import { CoreReader } from './core-reader.ts';
 import { CoreRows } from './core-rows.ts';
-import { type Core, endCore, startCore } from './instance.ts';
+import { type Core, releaseCore, startCore } from './instance.ts';
 import { StepTables } from './step-tables.ts';
 import { nodeThreads, WorkerPool } from './worker-pool.ts';
 
@@ -46,12 +46,13 @@ export function systemSpace(instance: Instance, options: SpaceOptions): SystemSp
       timeouts: (hasOperations) => getSpace().timeouts(hasOperations),
       outside: (index) => getSpace().tables.outside(index),
       reportStep: (target, isFirst, label) => getSpace().reportStep(target, isFirst === 1, label),
-      evaluate: (functionId, isOfStep) => getSpace().reading.evaluate(functionId, isOfStep),
-      evaluateState: (index, isSample) => getSpace().reading.evaluateState(index, isSample),
+      evaluate: (functionId, isStepPredicate) =>
+        getSpace().activeReader.evaluate(functionId, isStepPredicate),
+      evaluateState: (index, isSample) => getSpace().activeReader.evaluateState(index, isSample),
       evaluateStep: (target, label, isSample) =>
-        getSpace().reading.evaluateStep(target, label, isSample),
-      partsOfLosses: () => getSpace().reading.partsOfLosses(),
-      takeLog: () => getSpace().reading.takeLog(),
+        getSpace().activeReader.evaluateStep(target, label, isSample),
+      partsOfLosses: () => getSpace().activeReader.partsOfLosses(),
+      takeLog: () => getSpace().activeReader.takeLog(),
       widen: () => {
         core?.flush();
         // The workers' results use the old row layout, so they are discarded.
@@ -59,7 +60,7 @@ export function systemSpace(instance: Instance, options: SpaceOptions): SystemSp
         pool?.discard();
         rows?.widen();
       },
-      grown: () => rows?.renew(),
+      grown: () => rows?.refreshView(),
       pause: () => pool?.pause(),
     },
     node !== undefined,
@@ -92,7 +93,7 @@ class CoreSpace extends SystemSpace {
   /** The successor callback; set only during `expand`, when the core reports every step. */
   #visit: SuccessorVisitor<Decisions> | undefined;
   /** The states whose expansion caused a cache miss, in order. */
-  #missedIn = new Int32List();
+  #missedStates = new Int32List();
 
   constructor(instance: Instance, options: CoreOptions) {
     super(instance, options);
@@ -100,29 +101,29 @@ class CoreSpace extends SystemSpace {
     this.#core = core;
     this.#rows = rows;
     this.#pool = pool;
-    const dominated = reduce && hasDominatedSteps(instance, options);
+    const skipsDominated = reduce && hasDominatedSteps(instance, options);
     this.tables = new StepTables(core, rows, this.columns, {
       scope,
-      dominated,
+      dominated: skipsDominated,
       isSynchronous: options.timing === 'synchronous',
     });
   }
 
   override end(): void {
     this.#pool?.end();
-    endCore(this.#core);
+    releaseCore(this.#core);
   }
 
   override expand(index: number, visit: SuccessorVisitor<Decisions>): void {
-    const [, places] = this.#pool?.at(index, 1) ?? [0, 0];
-    this.#expand(index, places, visit);
+    const [, resultTable] = this.#pool?.at(index, 1) ?? [0, 0];
+    this.#expand(index, resultTable, visit);
   }
 
-  #expand(index: number, places: number, visit: SuccessorVisitor<Decisions>): void {
+  #expand(index: number, resultTable: number, visit: SuccessorVisitor<Decisions>): void {
     this.#visit = visit;
     this.#core.reportAll(1);
     this.tables.addLinks();
-    this.#core.advance(index, index + 1, this.size, places);
+    this.#core.advance(index, index + 1, this.size, resultTable);
     this.#visit = undefined;
   }
 
@@ -145,8 +146,9 @@ class CoreSpace extends SystemSpace {
 
   #noteMiss(): void {
     const missed = this.#core.sourceNow();
-    const { length } = this.#missedIn;
-    if (length === 0 || this.#missedIn.at(length - 1) !== missed) this.#missedIn.push(missed);
+    const { length } = this.#missedStates;
+    if (length === 0 || this.#missedStates.at(length - 1) !== missed)
+      this.#missedStates.push(missed);
   }
 
   /**
@@ -157,7 +159,7 @@ class CoreSpace extends SystemSpace {
     const { sawMessages } = this.queries;
     const steps = savedStepEvaluations(this);
     writeData(to, { sawMessages, moves: digestOfMoves(this.moves), steps } satisfies SavedSpace);
-    this.#missedIn.writeTo(to);
+    this.#missedStates.writeTo(to);
     this.#rows.writeTo(to);
   }
 
@@ -167,20 +169,20 @@ class CoreSpace extends SystemSpace {
     visitFrom: (source: number) => SuccessorVisitor<Decisions>,
   ): boolean {
     const saved = readData(from) as SavedSpace;
-    const missedIn = new Int32List();
-    missedIn.readFrom(from);
+    const missedStates = new Int32List();
+    missedStates.readFrom(from);
     let next = 0;
     const readTo = (end: number): void => {
       this.#rows.readFrom(from, next, end);
       next = end;
     };
-    this.#rows.expect(from);
+    this.#rows.readLayout(from);
     this.begin(() => {});
-    for (let at = 0, known = 0; at < missedIn.length; at++) {
-      const missed = missedIn.at(at);
+    for (let at = 0, knownCount = 0; at < missedStates.length; at++) {
+      const missed = missedStates.at(at);
       // Load the states that had been found before this one was expanded. Expanding it finds the later ones again.
-      while (known < parents.length && parents.at(known) < missed) known++;
-      readTo(known);
+      while (knownCount < parents.length && parents.at(knownCount) < missed) knownCount++;
+      readTo(knownCount);
       this.#expand(missed, 0, visitFrom(missed));
     }
     readTo(parents.length);
@@ -206,13 +208,13 @@ class CoreSpace extends SystemSpace {
     return this.#reader;
   }
 
-  get reading(): CoreReader {
+  get activeReader(): CoreReader {
     return this.#reader as CoreReader;
   }
 
   /** The core's callback for a step. During `expand` it receives every step, and otherwise only those out of bounds. */
   reportStep(target: number, isFirst: boolean, label: number): void {
-    if (this.#visit === undefined) this.reading.outside(target);
+    if (this.#visit === undefined) this.activeReader.outside(target);
     else this.#visit(target, isFirst, this.tables.label(label));
   }
 }

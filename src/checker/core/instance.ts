@@ -6,12 +6,12 @@ export interface Host {
   grown(): void;
   pause(): void;
   widen(): void;
-  compute(which: number, value: number): number;
-  columnOf(which: number): number;
+  compute(functionId: number, value: number): number;
+  columnOf(functionId: number): number;
   timeouts(hasOperations: number): number;
   outside(index: number): number;
   reportStep(target: number, isFirst: number, label: number): void;
-  evaluate(which: number, isOfStep: number): number;
+  evaluate(functionId: number, isStepPredicate: number): number;
   evaluateState(index: number, isSample: number): number;
   evaluateStep(target: number, label: number, isSample: number): void;
   partsOfLosses(): number;
@@ -48,12 +48,12 @@ interface CoreFunctions {
   takeRows(count: number): void;
   relayout(words: number): void;
   flush(): void;
-  advance(from: number, to: number, most: number, places: number): number;
+  advance(from: number, to: number, maxRows: number, resultTable: number): number;
   halt(): void;
   sourceNow(): number;
   targetNow(): number;
   subjectNow(): number;
-  evaluatedCount(isAboutSteps: number): number;
+  evaluatedCount(countsSteps: number): number;
   logTable(): number;
   reportAll(areAllReported: number): void;
   keepSteps(areKept: number, forbidden: number, fairness: number): void;
@@ -79,7 +79,7 @@ interface MemorySize {
 interface WebAssemblyApi {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Memory: new (size: MemorySize) => Memory;
-  readonly Instance: new (module: object, given: object) => { readonly exports: object };
+  readonly Instance: new (module: object, imports: object) => { readonly exports: object };
 }
 
 export interface Core extends CoreFunctions {
@@ -108,10 +108,10 @@ const memorySize: MemorySize = { initial: 16, maximum: 65_536 };
 export function startCore(host: Host, isShared = false): Core | undefined {
   const engine = (globalThis as { readonly WebAssembly?: WebAssemblyApi }).WebAssembly;
   if (engine === undefined) return undefined;
-  const full = (): never => {
+  const throwOutOfMemory = (): never => {
     throw new CoreOutOfMemory('the memory of the search is full');
   };
-  const expandAgain = (): never => {
+  const throwRetry = (): never => {
     throw retryExpansion;
   };
   try {
@@ -122,7 +122,7 @@ export function startCore(host: Host, isShared = false): Core | undefined {
       : (spareMemory ?? new engine.Memory(memorySize));
     if (!isShared) spareMemory = undefined;
     const { exports } = new engine.Instance(module, {
-      host: { ...host, memory, full, again: expandAgain },
+      host: { ...host, memory, full: throwOutOfMemory, again: throwRetry },
     });
     return {
       ...(exports as unknown as CoreFunctions),
@@ -141,7 +141,7 @@ function bytesFor(isShared: boolean): Uint8Array {
 }
 
 /** Releases the core. */
-export function endCore({ memory, module }: Core): void {
+export function releaseCore({ memory, module }: Core): void {
   if (module !== undefined || memory.buffer.byteLength > maxSpareBytes) return;
   new Uint8Array(memory.buffer).fill(0);
   spareMemory = memory;

@@ -62,7 +62,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   readonly #rows: CoreRows;
   readonly #columns: Columns;
   readonly #scope: FullScope;
-  readonly #dominated: boolean;
+  readonly #skipsDominated: boolean;
   readonly #losses: Losses;
   /** Caches the results of `partsOfLosses` for single links while no link is cut, indexed by the link's column. */
   readonly #partsLost: number[][] = [];
@@ -70,20 +70,20 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   /** The address of each timer's step list, and the buffer that returns the enabled timers to the core. */
   readonly #timers = new Map<ActingMove, number>();
   #timerBuffer = { at: 0, words: 0 };
-  readonly #keeps: boolean;
+  readonly #keepsDelivered: boolean;
   /**
    * The functions that fill the tables, indexed by id. Id 0 means no function; the functions of the nodes follow it.
    */
   readonly #functions: ((value: number) => number)[] = [() => noFunction];
   readonly #sent = new Map<number, number>();
   /** The ids of the registered functions, by a descriptive key, so that each is registered once. */
-  readonly #known = new Map<string, number>();
+  readonly #functionIds = new Map<string, number>();
   /** The labels of steps; 0 is the loss of all messages. */
   readonly #labels: Decisions[] = [[]];
   readonly #emptyList: number;
-  /** The number of message bits assigned for each node (`#signed`), and the bit of each envelope (`#signs`). */
-  readonly #signed: number[] = [];
-  readonly #signs: number[] = [];
+  /** The number of message bits assigned for each node (`#bitCounts`), and the bit of each envelope (`#messageBits`). */
+  readonly #bitCounts: number[] = [];
+  readonly #messageBits: number[] = [];
   #links = 0;
 
   constructor(
@@ -96,11 +96,11 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     this.#rows = rows;
     this.#columns = columns;
     this.#scope = scope;
-    this.#dominated = dominated;
+    this.#skipsDominated = dominated;
     this.#losses = new Losses(columns, scope);
     this.#timeouts = new Timeouts(columns);
     const { instance, digits, faults, cut } = columns;
-    this.#keeps = keepsDelivered(instance.network);
+    this.#keepsDelivered = keepsDelivered(instance.network);
     this.#emptyList = core.allocate(1);
     const { nodes, system } = instance;
     for (const { index } of nodes) this.function((state) => this.#movesOf(index, state));
@@ -136,7 +136,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     if (number !== 0) return this.#labels[number] as Decisions;
     const all: Decision[] = [];
     this.#eachLink((link, content, cut, isDown) => {
-      all.push(...this.#losses.ofAll(link, content, cut, isDown));
+      all.push(...this.#losses.dropAll(link, content, cut, isDown));
     });
     return all;
   }
@@ -148,11 +148,11 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const locals = instance.nodes.map(({ index }) => moves.local(index, now[index] as number));
     const state = { now, locals, cut: now[cut] as number };
     const lists = this.#timeouts.due(state, hasOperations === 1).map(([node, move]) => {
-      const known =
+      const cached =
         this.#timers.get(move) ??
-        this.#list(this.#acting(node, move), { kind: 'expire', index: node, reads: [node] });
-      this.#timers.set(move, known);
-      return known;
+        this.#list(this.#actingSteps(node, move), { kind: 'expire', index: node, reads: [node] });
+      this.#timers.set(move, cached);
+      return cached;
     });
     const awaited = locals.map(({ restarts }, node) =>
       restarts.length > 0 && this.#timeouts.isAwaited(state, node) ? 1 : 0,
@@ -174,12 +174,12 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   }
 
   #functionOnce(key: string, compute: (value: number) => number): number {
-    let known = this.#known.get(key);
-    if (known === undefined) {
-      known = this.function(compute);
-      this.#known.set(key, known);
+    let cached = this.#functionIds.get(key);
+    if (cached === undefined) {
+      cached = this.function(compute);
+      this.#functionIds.set(key, cached);
     }
-    return known;
+    return cached;
   }
 
   /** Copies words to permanent memory and returns their address. */
@@ -192,7 +192,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   #list(steps: readonly Step[], { kind, index, reads }: StepPosition): number {
     if (steps.length === 0) return this.#emptyList;
     const { faults } = this.#columns;
-    const place = (stepOrder[kind] << 24) + index;
+    const position = (stepOrder[kind] << 24) + index;
     const words = [steps.length];
     for (const { needs, label, edits } of steps) {
       const read = (needs & ~consumesMessageBit) === 0 ? reads : [...reads, faults];
@@ -201,7 +201,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
         needs,
         this.#labels.push(label) - 1,
         edits.length / 2,
-        place,
+        position,
         unknownColumns,
         bits,
       );
@@ -241,9 +241,9 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
    * message, and its bit.
    */
   #offers({ target, contents }: Link, content: number): number {
-    const takeable = contents.takeable(content);
-    const signs = takeable.map((envelope) => this.#bitOf(target, envelope));
-    const words = takeable.flatMap((envelope, place) => [
+    const deliverable = contents.deliverable(content);
+    const messageBits = deliverable.map((envelope) => this.#bitOf(target, envelope));
+    const words = deliverable.flatMap((envelope, position) => [
       this.#functionOnce(`deliver ${envelope}`, (state) =>
         this.#deliveries(target, state, envelope),
       ),
@@ -251,11 +251,11 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
         const sent = this.#columns.moves.envelopes[envelope] as RoutedEnvelope;
         return this.#columns.cuts.isCut(cut, sent) ? 1 : 0;
       }),
-      this.#keeps ? 0 : contents.without(content, envelope),
-      signs[place] as number,
+      this.#keepsDelivered ? 0 : contents.without(content, envelope),
+      messageBits[position] as number,
     ]);
-    const combinedSigns = signs.reduce((all, sign) => all | sign, 0);
-    return this.write([takeable.length, combinedSigns, ...words]);
+    const combinedBits = messageBits.reduce((all, sign) => all | sign, 0);
+    return this.write([deliverable.length, combinedBits, ...words]);
   }
 
   /**
@@ -263,12 +263,12 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
    * the last one, which is never used to skip a delivery.
    */
   #bitOf(target: number, envelope: number): number {
-    const known = this.#signs[envelope];
-    if (known !== undefined) return known;
-    const place = Math.min(this.#signed[target] ?? 0, maxMessageBits);
-    this.#signed[target] = place + 1;
-    this.#signs[envelope] = 1 << place;
-    return 1 << place;
+    const cached = this.#messageBits[envelope];
+    if (cached !== undefined) return cached;
+    const bitIndex = Math.min(this.#bitCounts[target] ?? 0, maxMessageBits);
+    this.#bitCounts[target] = bitIndex + 1;
+    this.#messageBits[envelope] = 1 << bitIndex;
+    return 1 << bitIndex;
   }
 
   #deliveries(target: number, state: number, envelope: number): number {
@@ -276,16 +276,18 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const { duplication } = this.#scope;
     const steps = moves.deliveries(target, state, envelope).flatMap((move) => {
       // On a duplicating network the last delivery is part of the state.
-      if (this.#keeps)
-        return this.#acting(
+      if (this.#keepsDelivered)
+        return this.#actingSteps(
           target,
           move,
           0,
           delivered === undefined ? [] : [delivered, envelope + 1],
         );
       return [
-        ...(this.#dominated && duplication ? [] : this.#acting(target, move, consumesMessageBit)),
-        ...(duplication ? this.#acting(target, withDuplicate(move)) : []),
+        ...(this.#skipsDominated && duplication
+          ? []
+          : this.#actingSteps(target, move, consumesMessageBit)),
+        ...(duplication ? this.#actingSteps(target, withDuplicate(move)) : []),
       ];
     });
     const { links, cut } = this.#columns;
@@ -301,13 +303,13 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     if (order === 'set' || !this.#losses.arePossible(cut, !isUp)) return noFunction;
     const { links, cut: cutColumn } = this.#columns;
     const reads = [link.column, link.target, cutColumn];
-    const place: StepPosition = { kind: 'lose', index: links.indexOf(link), reads };
+    const position: StepPosition = { kind: 'lose', index: links.indexOf(link), reads };
     return this.function((content) =>
       this.#list(
         this.#losses
-          .on(link, content, cut, !isUp)
+          .singleLosses(link, content, cut, !isUp)
           .map(({ label, left }) => ({ needs: 0, label, edits: [link.column, left] })),
-        place,
+        position,
       ),
     );
   }
@@ -319,29 +321,29 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   partsOfLosses(partsOf: (lost: Decisions) => number): number {
     let parts = 0;
     this.#eachLink((link, content, cut, isDown) => {
-      const known = this.#partsLost[link.column] ?? [];
-      this.#partsLost[link.column] = known;
+      const cached = this.#partsLost[link.column] ?? [];
+      this.#partsLost[link.column] = cached;
       const at = 2 * content + (isDown ? 1 : 0);
-      let of = cut === 0 ? known[at] : undefined;
-      if (of === undefined) {
-        of = partsOf(this.#losses.ofAll(link, content, cut, isDown));
-        if (cut === 0) known[at] = of;
+      let linkParts = cut === 0 ? cached[at] : undefined;
+      if (linkParts === undefined) {
+        linkParts = partsOf(this.#losses.dropAll(link, content, cut, isDown));
+        if (cut === 0) cached[at] = linkParts;
       }
-      parts |= of;
+      parts |= linkParts;
     });
     return parts;
   }
 
   /** Visits the non-empty links of the state being expanded. */
-  #eachLink(take: (link: Link, content: number, cut: number, isDown: boolean) => void): void {
+  #eachLink(visit: (link: Link, content: number, cut: number, isDown: boolean) => void): void {
     const { links, cut, moves } = this.#columns;
     const row = this.#core.sourceNow();
-    const cutNow = this.#rows.value(row, cut);
+    const currentCut = this.#rows.value(row, cut);
     for (const link of links) {
       const content = this.#rows.value(row, link.column);
       if (content === 0) continue;
       const { up } = moves.local(link.target, this.#rows.value(row, link.target));
-      take(link, content, cutNow, !up);
+      visit(link, content, currentCut, !up);
     }
   }
 
@@ -351,27 +353,30 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
    */
   #movesOf(node: number, state: number): number {
     const moves = this.#columns.moves.local(node, state);
-    const of = { index: node, reads: [node] };
-    const act = (all: readonly ActingMove[], fault = 0): readonly Step[] =>
-      all.flatMap((move) => this.#acting(node, move, fault));
+    const position = { index: node, reads: [node] };
+    const stepsOf = (all: readonly ActingMove[], fault = 0): readonly Step[] =>
+      all.flatMap((move) => this.#actingSteps(node, move, fault));
     const faults = [
-      ...act(moves.lostForces, bitOf('lostForces')),
-      ...act(moves.failedWrites, bitOf('failedWrites')),
+      ...stepsOf(moves.lostForces, bitOf('lostForces')),
+      ...stepsOf(moves.failedWrites, bitOf('failedWrites')),
       ...(moves.crash === undefined ? [] : [this.#step(node, moves.crash, bitOf('crashes'))]),
-      ...act(moves.restarts, bitOf('restarts')),
+      ...stepsOf(moves.restarts, bitOf('restarts')),
       ...(moves.loseDisk === undefined
         ? []
         : [this.#step(node, moves.loseDisk, bitOf('diskLosses'))]),
     ];
     const lists = [
-      this.#list(act(moves.steps), { kind: 'act', ...of }),
-      this.#list(act(moves.operations), { kind: 'operate', ...of }),
-      this.#list(act(moves.expirations.map(({ move }) => move)), { kind: 'expire', ...of }),
-      this.#list(faults, { kind: 'fail', ...of }),
+      this.#list(stepsOf(moves.steps), { kind: 'act', ...position }),
+      this.#list(stepsOf(moves.operations), { kind: 'operate', ...position }),
+      this.#list(stepsOf(moves.expirations.map(({ move }) => move)), {
+        kind: 'expire',
+        ...position,
+      }),
+      this.#list(faults, { kind: 'fail', ...position }),
     ];
     // One flag for each non-empty list; see kindBit in loop/steps.ts.
     const kinds = lists.reduce(
-      (bits, list, place) => (list === this.#emptyList ? bits : bits | (4 << place)),
+      (bits, list, position) => (list === this.#emptyList ? bits : bits | (4 << position)),
       0,
     );
     return this.write([
@@ -384,21 +389,21 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
 
   #partitions(cut: number): number {
     const { cut: column, cuts, faults } = this.#columns;
-    const place: StepPosition = { kind: 'cut', index: 0, reads: [column] };
+    const position: StepPosition = { kind: 'cut', index: 0, reads: [column] };
     if (cut !== 0)
-      return this.#list([{ needs: 0, label: [{ type: 'mend' }], edits: [column, 0] }], place);
+      return this.#list([{ needs: 0, label: [{ type: 'mend' }], edits: [column, 0] }], position);
     return this.#list(
       cuts.partitions.map(({ decision, cut: after }) => ({
         needs: bitOf('partitions'),
         label: [decision],
-        edits: [column, after, ~this.#counting('partitions'), faults],
+        edits: [column, after, ~this.#countFunction('partitions'), faults],
       })),
-      place,
+      position,
     );
   }
 
   /** The steps for a move: the complete move, and each variant that a crash interrupts, if the scope allows a crash. */
-  #acting(
+  #actingSteps(
     node: number,
     { whole, interrupted }: ActingMove,
     needs = 0,
@@ -408,7 +413,10 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
       this.#step(node, whole, needs, first),
       ...interrupted.map((move) => {
         const { edits, ...step } = this.#step(node, move, needs | bitOf('crashes'), first);
-        return { ...step, edits: [...edits, ~this.#counting('crashes'), this.#columns.faults] };
+        return {
+          ...step,
+          edits: [...edits, ~this.#countFunction('crashes'), this.#columns.faults],
+        };
       }),
     ];
   }
@@ -418,20 +426,20 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const { next, sends, times, marks, fault, label } = move;
     const edits = [...first, node, next];
     for (const [index, envelope] of sends.entries())
-      edits.push(~this.#sending(envelope, times?.[index] ?? 1), unknownColumn);
+      edits.push(~this.#sendFunction(envelope, times?.[index] ?? 1), unknownColumn);
     if (marks !== 0) {
       const { observedStates } = this.#columns.moves;
       const observe = (value: number): number => observedStates.observe(value, marks);
-      const follow = (value: number): number => observedStates.follow(value, marks);
+      const follow = (value: number): number => observedStates.historyAfter(value, marks);
       edits.push(~this.#functionOnce(`observe ${marks}`, observe), observed);
       if (history !== undefined)
         edits.push(~this.#functionOnce(`follow ${marks}`, follow), history);
     }
-    if (fault !== undefined) edits.push(~this.#counting(fault), faults);
+    if (fault !== undefined) edits.push(~this.#countFunction(fault), faults);
     return { needs, label, edits };
   }
 
-  #sending(envelope: number, times: number): number {
+  #sendFunction(envelope: number, times: number): number {
     const send = this.#functionOnce(`send ${envelope} ${times}`, (content) =>
       this.#columns.linkOf(envelope).contents.with(content, envelope, times),
     );
@@ -439,9 +447,9 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     return send;
   }
 
-  #counting(fault: keyof FaultCount): number {
+  #countFunction(fault: keyof FaultCount): number {
     const { digits } = this.#columns;
-    return this.#functionOnce(`count ${fault}`, (value) => digits.plus(value, fault));
+    return this.#functionOnce(`count ${fault}`, (value) => digits.increment(value, fault));
   }
 }
 

@@ -112,13 +112,13 @@ export class WorkerPool {
   readonly #control: Int32Array<SharedArrayBuffer>;
   readonly #count: number;
   /** The addresses of the descriptor and of the output buffers; 0 before the workers start. */
-  #about = 0;
+  #descriptor = 0;
   #batches = 0;
   #hasChanged = true;
   /** The current batch, and the address of its results if a worker has expanded it. */
   #from = 0;
   #to = 0;
-  #places = 0;
+  #resultTable = 0;
   /** 1 if the workers report steps to already visited states in the current batch, 0 if they only count them. */
   #all = 0;
 
@@ -142,12 +142,12 @@ export class WorkerPool {
    * main thread must expand it. Rows must be requested in order. `all` is 1 if steps to visited states are needed.
    */
   at(index: number, all: number): readonly [end: number, places: number] {
-    if (index >= this.#to) this.#enter(index, all);
+    if (index >= this.#to) this.#enterBatch(index, all);
     // An earlier row is expanded again to rebuild a path, which can need steps that the workers only counted.
     if (index < this.#from) return [index + 1, 0];
-    if (this.#places === 0) return [this.#to, 0];
+    if (this.#resultTable === 0) return [this.#to, 0];
     if (all !== 0 && this.#all === 0) return [index + 1, 0];
-    return [this.#to, this.#places + index - this.#from];
+    return [this.#to, this.#resultTable + index - this.#from];
   }
 
   /** Blocks until no worker is reading the memory. The workers' results stay valid. */
@@ -155,23 +155,23 @@ export class WorkerPool {
     if (this.#batches === 0) return;
     this.#hasChanged = true;
     for (let at = controlWord.batches; at < this.#control.length; at += batchControlWords)
-      this.#settled(at);
+      this.#settleBatch(at);
   }
 
   /** Drops the workers' results, because the row layout has changed. */
   discard(): void {
     this.pause();
-    this.#places = 0;
+    this.#resultTable = 0;
     for (let at = controlWord.batches; at < this.#control.length; at += batchControlWords)
       Atomics.store(this.#control, at, batchState.empty);
   }
 
   end(): void {
     Atomics.store(this.#control, controlWord.ended, 1);
-    this.#ring();
+    this.#wakeWorkers();
   }
 
-  #ring(): void {
+  #wakeWorkers(): void {
     Atomics.add(this.#control, controlWord.bell, 1);
     Atomics.notify(this.#control, controlWord.bell);
   }
@@ -180,26 +180,26 @@ export class WorkerPool {
     return controlWord.batches + (number % this.#count) * batchControlWords;
   }
 
-  #enter(index: number, all: number): void {
+  #enterBatch(index: number, all: number): void {
     const control = this.#control;
     const { batch } = defaultSizes;
     if (this.#batches === 0) {
       this.#to = index + batch;
       if (this.#rows.size - index < defaultSizes.waiting) return;
       this.#start();
-    } else if (this.#places !== 0)
+    } else if (this.#resultTable !== 0)
       Atomics.store(control, this.#batchAt(this.#from / batch), batchState.empty);
     const number = Math.floor(index / batch);
     this.#from = number * batch;
     this.#to = this.#from + batch;
     const at = this.#batchAt(number);
-    const isDone = control[at + batchField.from] === this.#from && this.#settled(at);
-    this.#places = isDone ? this.#placesOf(at) : 0;
+    const isDone = control[at + batchField.from] === this.#from && this.#settleBatch(at);
+    this.#resultTable = isDone ? this.#resultTableOf(at) : 0;
     this.#all = control[at + batchField.all] as number;
     this.#offer(number + 1, all);
   }
 
-  #placesOf(at: number): number {
+  #resultTableOf(at: number): number {
     return this.#batches + ((at - controlWord.batches) / batchControlWords) * batchWords;
   }
 
@@ -207,7 +207,7 @@ export class WorkerPool {
    * Withdraws a batch that no worker has started, or else asks its worker to stop and waits for it. Returns whether the
    * batch has results, which may lack its last rows.
    */
-  #settled(at: number): boolean {
+  #settleBatch(at: number): boolean {
     const control = this.#control;
     Atomics.compareExchange(control, at, batchState.offered, batchState.empty);
     if (
@@ -221,11 +221,11 @@ export class WorkerPool {
     const control = this.#control;
     const { batch } = defaultSizes;
     const { size } = this.#rows;
-    if (this.#hasChanged) this.#core.describeTo(this.#about);
+    if (this.#hasChanged) this.#core.describeTo(this.#descriptor);
     this.#hasChanged = false;
     Atomics.store(control, controlWord.facts, this.#core.cacheSize());
     Atomics.store(control, controlWord.unused, this.#core.unusedFrom());
-    let isMore = false;
+    let hasOffered = false;
     for (let number = first; number < first + this.#count - 1; number++) {
       const from = number * batch;
       if (from + batch > size) break;
@@ -235,20 +235,24 @@ export class WorkerPool {
       control[at + batchField.to] = from + batch;
       control[at + batchField.all] = all;
       Atomics.store(control, at, batchState.offered);
-      isMore = true;
+      hasOffered = true;
     }
-    if (isMore) this.#ring();
+    if (hasOffered) this.#wakeWorkers();
   }
 
   #start(): void {
     const { memory, module } = this.#core;
-    this.#about = this.#core.allocate(descriptorWords);
-    const own = this.#core.ownWords();
-    const first = this.#core.allocate(own * this.#workers);
+    this.#descriptor = this.#core.allocate(descriptorWords);
+    const privateWords = this.#core.ownWords();
+    const first = this.#core.allocate(privateWords * this.#workers);
     this.#batches = this.#core.allocate(batchWords * this.#count);
     for (let thread = 0; thread < this.#workers; thread++) {
-      const place = { about: this.#about, own: first + thread * own, batches: this.#batches };
-      const workerData = { module, memory, control: this.#control, batchWords, ...place };
+      const addresses = {
+        about: this.#descriptor,
+        own: first + thread * privateWords,
+        batches: this.#batches,
+      };
+      const workerData = { module, memory, control: this.#control, batchWords, ...addresses };
       new this.#threads.Worker(workerCode, { eval: true, execArgv: [], workerData }).unref();
     }
   }

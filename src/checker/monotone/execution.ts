@@ -25,10 +25,10 @@ export function executionAlong(
 ): readonly Decisions[] {
   const steps = movesAlong(graph, states);
   const firstSenders = new Map<string, MoveOccurrence>();
-  for (const taken of steps.flat())
-    for (const envelope of taken.move.sends) {
+  for (const occurrence of steps.flat())
+    for (const envelope of occurrence.move.sends) {
       const key = envelopeKey(envelopes[envelope] as RoutedEnvelope);
-      if (!firstSenders.has(key)) firstSenders.set(key, taken);
+      if (!firstSenders.has(key)) firstSenders.set(key, occurrence);
     }
   for (const { move, isNeeded } of steps.flat().reverse()) {
     const [decision] = move.label;
@@ -36,12 +36,12 @@ export function executionAlong(
     const sender = firstSenders.get(envelopeKey(decision));
     if (sender !== undefined) sender.isNeeded = true;
   }
-  const keepingMessage = (decision: Decision): Decision =>
+  const keepMessage = (decision: Decision): Decision =>
     decision.type === 'deliver' && instance.network.order !== 'set'
       ? { ...decision, duplicate: true }
       : decision;
   return steps.map((step) =>
-    step.flatMap(({ move, isNeeded }) => (isNeeded ? move.label.map(keepingMessage) : [])),
+    step.flatMap(({ move, isNeeded }) => (isNeeded ? move.label.map(keepMessage) : [])),
   );
 }
 

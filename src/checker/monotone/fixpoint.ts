@@ -28,7 +28,7 @@ const limitGrowthFactor = 8;
 export function assumeObsolete(columns: Columns, scope: FullScope, budget: Budget): Assumptions {
   const { moves, instance } = columns;
   const obsolete = instance.nodes.map(({ index }) => new ObsoleteMessages(moves, index));
-  const fresh = () => obsolete.map((messages, node) => new Inboxes(moves, node, messages));
+  const createInboxes = () => obsolete.map((messages, node) => new Inboxes(moves, node, messages));
   let limit = Math.min(initialStateLimit, budget.maxStates);
   const progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
 
@@ -48,7 +48,7 @@ export function assumeObsolete(columns: Columns, scope: FullScope, budget: Budge
 
   const verified = withBudget(budget.pulse && (() => budget.pulse?.(progress) !== false), () => {
     for (;;) {
-      const inboxes = fresh();
+      const inboxes = createInboxes();
       const isComplete = isExhausted(new SaturatedStates(columns, scope, inboxes));
       const isSound = obsolete.map((messages) => messages.verify()).every(Boolean);
       if (isComplete && isSound) return inboxes;
@@ -57,5 +57,5 @@ export function assumeObsolete(columns: Columns, scope: FullScope, budget: Budge
       limit = Math.min(limit * limitGrowthFactor, budget.maxStates);
     }
   });
-  return { inboxes: verified ?? fresh(), isVerified: verified !== undefined };
+  return { inboxes: verified ?? createInboxes(), isVerified: verified !== undefined };
 }

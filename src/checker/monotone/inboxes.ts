@@ -52,7 +52,7 @@ export class Inboxes {
 
   /** The saturated state of a node that is in the given state and has an empty inbox. */
   initial(state: number): SaturatedState {
-    return this.#entered(state, []);
+    return this.#enter(state, []);
   }
 
   /** The saturated state after an envelope has been added to the node's inbox. */
@@ -60,7 +60,7 @@ export class Inboxes {
     const { state, inbox, withEnvelope } = this.#entry(id);
     withEnvelope[envelope] ??= inbox.includes(envelope)
       ? { id, stutters: [], sends: [] }
-      : this.#saturated(
+      : this.#saturate(
           state,
           [...inbox, envelope].sort((a, b) => a - b),
           this.#deliveries(state, [envelope]),
@@ -78,7 +78,7 @@ export class Inboxes {
     if (step.target === undefined) {
       const { state, inbox } = this.#entry(id);
       this.#obsolete.addTransition(state, step.move.next);
-      step.target = this.#entered(step.move.next, inbox);
+      step.target = this.#enter(step.move.next, inbox);
     }
     return step.target;
   }
@@ -103,15 +103,11 @@ export class Inboxes {
     return [...this.#deliveries(state, inbox), ...steps, ...operations, ...timeouts];
   }
 
-  #entered(state: number, inbox: readonly number[]): SaturatedState {
-    return this.#saturated(state, inbox, this.#enabled(state, inbox));
+  #enter(state: number, inbox: readonly number[]): SaturatedState {
+    return this.#saturate(state, inbox, this.#enabled(state, inbox));
   }
 
-  #saturated(
-    state: number,
-    inbox: readonly number[],
-    moves: readonly ActingMove[],
-  ): SaturatedState {
+  #saturate(state: number, inbox: readonly number[], moves: readonly ActingMove[]): SaturatedState {
     const { crash } = this.#local(state);
     const stutters = moves
       .filter((move) => isStutter(move, state, crash))
@@ -128,14 +124,14 @@ export class Inboxes {
 
   #stepsOf({ state, inbox }: Entry): readonly InboxStep[] {
     const { crash, loseDisk, restarts, lostForces, failedWrites } = this.#local(state);
-    const acting = [
+    const actingMoves = [
       ...this.#enabled(state, inbox).filter((move) => !isStutter(move, state, crash)),
       ...lostForces,
       ...failedWrites,
       ...restarts,
     ];
     return [
-      ...acting.flatMap(({ whole, interrupted }) => [
+      ...actingMoves.flatMap(({ whole, interrupted }) => [
         stepOf(whole),
         ...interrupted.map((move) => stepOf(move, 'crashes')),
       ]),

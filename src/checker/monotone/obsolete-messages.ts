@@ -102,25 +102,25 @@ export class ObsoleteMessages {
    * causes a response that it does not cause yet.
    */
   #refute(envelope: number, assumed: ReadonlySet<number>, refuted: Set<number>): void {
-    const later = new Map<number, Responses>();
+    const responsesByState = new Map<number, Responses>();
     const queue = new Set(assumed);
     for (const state of queue) {
       pollBudget(8);
       const responses = this.#hypotheticalResponses(state, envelope);
-      later.set(state, responses);
+      responsesByState.set(state, responses);
       if (responses !== undefined)
         for (const next of this.#successors[state] ?? []) queue.add(next);
     }
     const effective: number[] = [];
     const sendersOf = new Map<number, Set<number>>();
-    for (const [state, responses] of later) {
+    for (const [state, responses] of responsesByState) {
       if (responses === undefined) effective.push(state);
       for (const response of responses ?? []) statesOf(sendersOf, response).add(state);
     }
     for (const state of this.#ancestors(effective)) refuted.add(state);
     for (const senders of sendersOf.values())
       for (const state of this.#ancestors(senders))
-        if (later.has(state) && !senders.has(state)) refuted.add(state);
+        if (responsesByState.has(state) && !senders.has(state)) refuted.add(state);
   }
 
   #ancestors(states: Iterable<number>): ReadonlySet<number> {

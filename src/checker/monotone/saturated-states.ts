@@ -96,11 +96,11 @@ export class SaturatedStates {
     const { sends, marks } = step.move;
     const rows = this.#rows;
     rows.reset();
-    for (const kind of step.faults) rows.set(faults, digits.plus(rows.get(faults), kind));
+    for (const kind of step.faults) rows.set(faults, digits.increment(rows.get(faults), kind));
     if (marks !== 0) {
       rows.set(observed, moves.observedStates.observe(rows.get(observed), marks));
       if (history !== undefined)
-        rows.set(history, moves.observedStates.follow(rows.get(history), marks));
+        rows.set(history, moves.observedStates.historyAfter(rows.get(history), marks));
     }
     for (const envelope of sends) this.#pending.push(envelope);
     this.#set(node, (this.#inboxes[node] as Inboxes).take(this.#source[node] as number, step));

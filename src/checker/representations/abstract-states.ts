@@ -51,8 +51,8 @@ export function abstractRepresentations(
   const keyOfStep = ({ target, label }: NumberedStep): number | string =>
     system.fairness === undefined ? target : `${target} ${label}`;
 
-  const numbered = (id: number, state: unknown, step: Successor<unknown>, likely?: number) => {
-    const target = table.find(step.state, likely);
+  const numberStep = (id: number, state: unknown, step: Successor<unknown>, likelyId?: number) => {
+    const target = table.find(step.state, likelyId);
     if (target === undefined) throw new RepresentationMismatch();
     if (target < 0) return { target, label: step.label };
     representations.note(target, step.state);
@@ -73,7 +73,7 @@ export function abstractRepresentations(
     audit.spend(1 + (expected?.length ?? 0));
     if (expected === undefined) return;
     const actual = [...system.next(state, parameters)].map((step, position) =>
-      numbered(id, state, step, expected[position]?.target),
+      numberStep(id, state, step, expected[position]?.target),
     );
     if (!haveSameMembers(actual.map(keyOfStep), expected.map(keyOfStep)))
       throw new RepresentationMismatch();
@@ -91,26 +91,29 @@ export function abstractRepresentations(
 }
 
 function predicatesOf(properties: readonly Property<unknown>[]) {
-  const ofStates: StatePredicate[] = [];
-  const ofSteps: ((before: unknown, after: unknown) => boolean)[] = [];
+  const statePredicates: StatePredicate[] = [];
+  const stepPredicates: ((before: unknown, after: unknown) => boolean)[] = [];
   for (const property of properties)
     withPredicates<unknown, unknown>(property, {
       ofState(holds) {
         const isSafety = 'holds' in property && property.holds === holds;
-        ofStates.push({ holds, usual: isSafety ? property.kind === 'invariant' : undefined });
+        statePredicates.push({
+          holds,
+          usual: isSafety ? property.kind === 'invariant' : undefined,
+        });
         return holds;
       },
       ofStep(allows) {
-        ofSteps.push(allows);
+        stepPredicates.push(allows);
         return allows;
       },
     });
-  return { ofStates, ofSteps };
+  return { ofStates: statePredicates, ofSteps: stepPredicates };
 }
 
-function haveSameMembers<T>(subset: readonly T[], others: readonly T[]): boolean {
-  if (subset.length === others.length && subset.every((one, index) => one === others[index]))
+function haveSameMembers<T>(items: readonly T[], others: readonly T[]): boolean {
+  if (items.length === others.length && items.every((one, index) => one === others[index]))
     return true;
-  const [own, other] = [new Set(subset), new Set(others)];
-  return own.size === other.size && subset.every((one) => other.has(one));
+  const [itemSet, other] = [new Set(items), new Set(others)];
+  return itemSet.size === other.size && items.every((one) => other.has(one));
 }

@@ -22,20 +22,20 @@ export function auditSpace(space: SearchedSpace, generated: number): void {
   const { calls, observedStates } = columns.moves;
   observedStates.audit.run(calls + generated / stepsPerMove);
   const scanAll =
-    again && ((isOfSteps: boolean, visit: VisitRows) => scanStates(space, isOfSteps, visit));
+    again && ((scansSteps: boolean, visit: VisitRows) => scanStates(space, scansSteps, visit));
   auditPredicates({ columns, queries, scan: scanAll }, observedStates.audit);
 }
 
-function scanStates(space: SearchedSpace, isOfSteps: boolean, visit: VisitRows): void {
+function scanStates(space: SearchedSpace, scansSteps: boolean, visit: VisitRows): void {
   // The size is read once, because expanding states again after an unfinished search can add new ones.
   const { size } = space;
   for (let index = 0; index < size; index++) {
     pollBudget();
     const rows = (target: number) => {
       const before = space.row(index);
-      return { before, after: isOfSteps ? space.row(target) : before };
+      return { before, after: scansSteps ? space.row(target) : before };
     };
-    if (!isOfSteps) visit(() => rows(index));
+    if (!scansSteps) visit(() => rows(index));
     else space.again?.(index, (target) => target >= 0 && visit(() => rows(target)));
   }
 }

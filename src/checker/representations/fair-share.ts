@@ -4,8 +4,8 @@
  */
 export function maxMinFairQuota(demands: readonly number[], budget: number): number {
   let left = budget;
-  for (const [done, demand] of demands.toSorted((a, b) => a - b).entries()) {
-    const share = left / (demands.length - done);
+  for (const [servedCount, demand] of demands.toSorted((a, b) => a - b).entries()) {
+    const share = left / (demands.length - servedCount);
     if (demand > share) return share;
     left -= demand;
   }

@@ -42,23 +42,23 @@ export class MoveComparison {
     this.#queueOf = queueOf;
   }
 
-  readonly acting = (a: readonly ActingMove[], b: readonly ActingMove[]): boolean =>
-    areListsEqual(a, b, this.#acting);
+  readonly areMovesEqual = (a: readonly ActingMove[], b: readonly ActingMove[]): boolean =>
+    areListsEqual(a, b, this.#isSameActing);
 
   readonly local = (a: LocalMoves, b: LocalMoves): boolean =>
     a.ready === b.ready &&
-    actingFields.every((field) => this.acting(a[field], b[field])) &&
+    actingFields.every((field) => this.areMovesEqual(a[field], b[field])) &&
     areListsEqual(
       a.expirations,
       b.expirations,
       (one, other) =>
-        this.#acting(one.move, other.move) &&
+        this.#isSameActing(one.move, other.move) &&
         isEqualData(one.suspects?.toSorted(), other.suspects?.toSorted()),
     ) &&
     a.crash?.next === b.crash?.next &&
     a.loseDisk?.next === b.loseDisk?.next;
 
-  readonly #acting = (a: ActingMove, b: ActingMove): boolean =>
+  readonly #isSameActing = (a: ActingMove, b: ActingMove): boolean =>
     this.#move(a.whole, b.whole) && areListsEqual(a.interrupted, b.interrupted, this.#move);
 
   readonly #move = (a: Move, b: Move): boolean =>

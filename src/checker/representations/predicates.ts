@@ -20,7 +20,7 @@ export interface AuditedSpace {
   readonly columns: Columns;
   readonly queries: Queries;
   /** Visits every stored state, or every step between them. Undefined if states are not stored. */
-  readonly scan: ((isOfSteps: boolean, visit: VisitRows) => void) | undefined;
+  readonly scan: ((scansSteps: boolean, visit: VisitRows) => void) | undefined;
 }
 
 export type VisitRows = (rows: () => Pick<Evaluation, 'before' | 'after'>) => void;
@@ -44,7 +44,7 @@ export function auditPredicates(space: AuditedSpace, audit: Audit): void {
     // Short-circuit evaluation hid some reads from the search, so this evaluation does not stand for all states with
     // the same reads.
     if (space.scan === undefined) throw new NeedsStates();
-    const { predicate, isOfSteps } = evaluations;
+    const { predicate, isStepPredicate: isOfSteps } = evaluations;
     const all = new Evaluations(predicate, isOfSteps);
     space.scan(isOfSteps, (rows) =>
       all.offer(() => {
@@ -145,7 +145,7 @@ function partsOf(
     return choice({ name, alternatives }, representations.first(id)) as T;
   };
   const part = <T>(column: number, representations: Representations<T>): T =>
-    (reads?.includes(queries.whole(side, column)) ?? true)
+    (reads?.includes(queries.columnQuery(side, column)) ?? true)
       ? chosen(column, representations, row[column] as number)
       : representations.first(row[column] as number);
   const nodes = moves.nodeRepresentations.map((representations, index) =>
@@ -162,7 +162,7 @@ function partsOf(
 
 function wasRead({ queries }: AuditedSpace, { reads }: Evaluation, query?: Query): boolean {
   if (query === undefined || reads === undefined) return false;
-  return reads.includes(query) || reads.includes(queries.whole(query.side, query.column));
+  return reads.includes(query) || reads.includes(queries.columnQuery(query.side, query.column));
 }
 
 /** The number of combinations of the slots' representations, excluding the one that the search used. */

@@ -52,8 +52,8 @@ export class Int32List {
 
   writeTo(to: Sink): void {
     to.write(Int32Array.of(this.length));
-    for (const [place, chunk] of this.#chunks.entries())
-      to.write(chunk.subarray(0, this.length - place * chunkSize));
+    for (const [index, chunk] of this.#chunks.entries())
+      to.write(chunk.subarray(0, this.length - index * chunkSize));
   }
 
   /** Appends the saved elements. */

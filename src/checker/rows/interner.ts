@@ -5,12 +5,12 @@ export class Interner<T> {
   readonly #numbers = new Map<string, number>();
 
   /** The id of a value. Values with equal keys get the same id. */
-  of(key: string, thing: T): number {
+  of(key: string, value: T): number {
     let number = this.#numbers.get(key);
     if (number === undefined) {
       number = this.all.length;
       this.#numbers.set(key, number);
-      this.all.push(thing);
+      this.all.push(value);
     }
     return number;
   }

@@ -29,18 +29,18 @@ export class PackedRows implements Rows {
   /** The largest value of each column so far. */
   #largest: Int32Array;
   /** Whether a value passed to `reserve` is too large for its column. */
-  #outgrown = false;
+  #hasOverflow = false;
   /** The base: the row that is being expanded, with its hash and its index. */
   #base: Int32Array;
   #baseHash = 0;
-  #baseSecond = 0;
+  #baseSecondHash = 0;
   #loaded = -1;
   /** The draft: the successor row under construction, with its hash. */
   #draft: Int32Array;
   #hash = 0;
   #secondHash = 0;
   /** The index of the row under construction once it has been added, else -1. */
-  #added = -1;
+  #addedIndex = -1;
   /** Whether the row under construction has been modified since the last reset. */
   changed = false;
   size = 0;
@@ -108,7 +108,7 @@ export class PackedRows implements Rows {
       if (this.#second !== undefined) second ^= secondColumnHash(column, value);
     }
     this.#baseHash = hash;
-    this.#baseSecond = second;
+    this.#baseSecondHash = second;
     this.changed = true;
     this.reset();
   }
@@ -120,8 +120,8 @@ export class PackedRows implements Rows {
     const draft = this.#draft;
     for (let i = 0; i < base.length; i++) draft[i] = base[i] as number;
     this.#hash = this.#baseHash;
-    this.#secondHash = this.#baseSecond;
-    this.#added = -1;
+    this.#secondHash = this.#baseSecondHash;
+    this.#addedIndex = -1;
     this.changed = false;
   }
 
@@ -142,7 +142,7 @@ export class PackedRows implements Rows {
     this.#hash ^= columnHash(column, before) ^ columnHash(column, value);
     if (this.#second !== undefined)
       this.#secondHash ^= secondColumnHash(column, before) ^ secondColumnHash(column, value);
-    this.#added = -1;
+    this.#addedIndex = -1;
     this.changed = true;
   }
 
@@ -171,7 +171,7 @@ export class PackedRows implements Rows {
 
   #wordsOf(index: number): Int32Array {
     if (index === this.#loaded) return this.#base;
-    if (index === this.#added) return this.#draft;
+    if (index === this.#addedIndex) return this.#draft;
     if (this.#second !== undefined)
       throw new Error(`invariant broken: only the fingerprint of state ${index} is stored`);
     return this.#rows.chunk(index);
@@ -189,7 +189,7 @@ export class PackedRows implements Rows {
       const entry = table[slot << 1] as number;
       if (entry === 0) break;
       if ((table[(slot << 1) | 1] as number) === hash && this.#isDraft(entry - 1)) {
-        this.#added = entry - 1;
+        this.#addedIndex = entry - 1;
         return -entry;
       }
       slot = (slot + 1) & last;
@@ -199,7 +199,7 @@ export class PackedRows implements Rows {
     table[(slot << 1) | 1] = hash;
     this.#rows.push(this.#draft);
     this.#second?.push(this.#secondHash);
-    this.#added = index;
+    this.#addedIndex = index;
     return index;
   }
 
@@ -222,7 +222,7 @@ export class PackedRows implements Rows {
     this.#table[slot << 1] = 0;
     this.#rows.removeLast();
     this.#second?.removeLast();
-    this.#added = -1;
+    this.#addedIndex = -1;
   }
 
   #grow(): void {
@@ -249,11 +249,11 @@ export class PackedRows implements Rows {
     if (value <= (this.#largest[column] as number)) return;
     this.#largest[column] = value;
     const mask = this.#layout.mask[column] as number;
-    if (mask !== -1 && value > mask) this.#outgrown = true;
+    if (mask !== -1 && value > mask) this.#hasOverflow = true;
   }
 
   makeRoom(): void {
-    if (this.#outgrown) this.#relayout();
+    if (this.#hasOverflow) this.#relayout();
   }
 
   /** Widens a column, if necessary, so that it can hold the value. */
@@ -265,16 +265,16 @@ export class PackedRows implements Rows {
   #relayout(): void {
     const before = this.#layout;
     const after = new RowLayout(Array.from(this.#largest, bitsOf));
-    const moved = (row: Int32Array): Int32Array => {
+    const repack = (row: Int32Array): Int32Array => {
       const wider = new Int32Array(after.words);
       before.move(row, 1, after, wider);
       return wider;
     };
-    this.#base = moved(this.#base);
-    this.#draft = moved(this.#draft);
+    this.#base = repack(this.#base);
+    this.#draft = repack(this.#draft);
     this.#rows.relayout(before, after);
     this.#layout = after;
-    this.#outgrown = false;
+    this.#hasOverflow = false;
   }
 }
 

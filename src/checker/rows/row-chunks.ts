@@ -29,11 +29,11 @@ export class RowChunks {
   /** Appends a row. */
   push(row: Int32Array): void {
     const index = this.length++;
-    const place = index >>> chunkBits;
-    let chunk = this.#chunks[place];
+    const chunkIndex = index >>> chunkBits;
+    let chunk = this.#chunks[chunkIndex];
     if (chunk === undefined) {
       chunk = new Int32Array(rowsPerChunk * this.#words);
-      this.#chunks[place] = chunk;
+      this.#chunks[chunkIndex] = chunk;
     }
     const from = (index & chunkMask) * this.#words;
     for (let i = 0; i < this.#words; i++) chunk[from + i] = row[i] as number;
@@ -46,7 +46,8 @@ export class RowChunks {
   /** Frees the chunks that contain only rows before `index`. */
   dropBefore(index: number): void {
     const first = index >>> chunkBits;
-    for (let place = this.#first; place < first; place++) this.#chunks[place] = undefined;
+    for (let chunkIndex = this.#first; chunkIndex < first; chunkIndex++)
+      this.#chunks[chunkIndex] = undefined;
     if (first > this.#first) this.#first = first;
   }
 
@@ -60,12 +61,12 @@ export class RowChunks {
   /** Repacks all rows into a wider layout, one chunk at a time, so that at most one chunk is in memory twice. */
   relayout(before: RowLayout, after: RowLayout): void {
     this.#words = after.words;
-    for (const [place, chunk] of this.#chunks.entries()) {
+    for (const [chunkIndex, chunk] of this.#chunks.entries()) {
       if (chunk === undefined) continue;
-      const rows = Math.min(rowsPerChunk, this.length - place * rowsPerChunk);
-      const moved = new Int32Array(rowsPerChunk * after.words);
-      before.move(chunk, rows, after, moved);
-      this.#chunks[place] = moved;
+      const rows = Math.min(rowsPerChunk, this.length - chunkIndex * rowsPerChunk);
+      const repacked = new Int32Array(rowsPerChunk * after.words);
+      before.move(chunk, rows, after, repacked);
+      this.#chunks[chunkIndex] = repacked;
     }
   }
 }

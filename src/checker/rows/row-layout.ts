@@ -16,14 +16,14 @@ export class RowLayout {
     this.shift = new Int32Array(widths.length);
     this.mask = new Int32Array(widths.length);
     const members: number[][] = [[]];
-    let used = 0;
+    let usedBits = 0;
     for (const [column, width] of widths.entries()) {
-      if (used + width > 32) {
+      if (usedBits + width > 32) {
         members.push([]);
-        used = 0;
+        usedBits = 0;
       }
       members.at(-1)?.push(column);
-      used += width;
+      usedBits += width;
     }
     for (const [word, columns] of members.entries()) {
       const bits = new Map(columns.map((column) => [column, widths[column] ?? 0]));
@@ -61,18 +61,18 @@ export class RowLayout {
   }
 
   /** Copies consecutive rows of this layout into zeroed rows of a wider layout. */
-  move(words: Int32Array, rows: number, wider: RowLayout, target: Int32Array): void {
+  move(words: Int32Array, rows: number, newLayout: RowLayout, target: Int32Array): void {
     for (let column = 0; column < this.columns; column++) {
       const mask = this.mask[column] as number;
       // A zero-width column is zero in all rows.
       if (mask === 0) continue;
       const shift = this.shift[column] as number;
-      const wide = wider.shift[column] as number;
+      const newShift = newLayout.shift[column] as number;
       let from = this.word[column] as number;
-      let to = wider.word[column] as number;
-      for (let row = 0; row < rows; row++, from += this.words, to += wider.words) {
+      let to = newLayout.word[column] as number;
+      for (let row = 0; row < rows; row++, from += this.words, to += newLayout.words) {
         const value = ((words[from] as number) >>> shift) & mask;
-        target[to] = (target[to] as number) | (value << wide);
+        target[to] = (target[to] as number) | (value << newShift);
       }
     }
   }

@@ -29,20 +29,20 @@ export function stepsIntoDeadEnds<L, V>(
   { most, shapeOf }: DistinctOptions<L>,
 ): readonly LastStep<L>[] {
   const deadEnd = deadEnds(steps, isGoal, isTriggered, propertyIndex);
-  const endings = new Map<string, LastStep<L>>();
-  for (let source = 0; source < steps.sources && endings.size < most; source++) {
+  const lastSteps = new Map<string, LastStep<L>>();
+  for (let source = 0; source < steps.sources && lastSteps.size < most; source++) {
     if (deadEnd[source] === 1 || !leadsInto(steps, source, deadEnd)) continue;
     space.expand(source, (target, _isNew, label) => {
-      if (target < 0 || deadEnd[target] !== 1 || endings.size >= most) return;
+      if (target < 0 || deadEnd[target] !== 1 || lastSteps.size >= most) return;
       const shape = shapeOf(label);
-      if (!endings.has(shape)) endings.set(shape, { source, label });
+      if (!lastSteps.has(shape)) lastSteps.set(shape, { source, label });
     });
   }
-  return [...endings.values()];
+  return [...lastSteps.values()];
 }
 
 function leadsInto(steps: Steps, source: number, deadEnd: Uint8Array): boolean {
-  for (let step = steps.first(source); step < steps.past(source); step++)
+  for (let step = steps.first(source); step < steps.endOf(source); step++)
     if (deadEnd[steps.target(step)] === 1) return true;
   return false;
 }
@@ -71,8 +71,8 @@ function canReachGoal(
   const size = steps.sources;
   const reaches = new Uint8Array(size);
   for (let state = 0; state < size; state++) if (isGoal(state)) reaches[state] = 1;
-  const leadsOn = (state: number): boolean => {
-    const end = steps.past(state);
+  const leadsToGoal = (state: number): boolean => {
+    const end = steps.endOf(state);
     for (let step = steps.first(state); step < end; step++)
       // An unexpanded state is beyond the end of the array, and is assumed to be able to reach the goal.
       if (reaches[steps.target(step)] !== 0 && !steps.isForbidden(step, propertyIndex)) return true;
@@ -82,7 +82,7 @@ function canReachGoal(
     changed = false;
     for (let state = size - 1; state >= 0; state--) {
       pollBudget();
-      if (reaches[state] === 1 || !leadsOn(state)) continue;
+      if (reaches[state] === 1 || !leadsToGoal(state)) continue;
       reaches[state] = 1;
       changed = true;
     }

@@ -22,8 +22,8 @@ export interface CheckpointStore {
 export interface SearchCheckpoint {
   /** The saved search; undefined if the search starts afresh. */
   readonly from: Source | undefined;
-  /** Opens the destination; undefined if the search is not to be saved. `spent` is the budget that ran out. */
-  readonly to: (spent: 'states' | 'pulse') => Sink | undefined;
+  /** Opens the destination; undefined if the search is not to be saved. `stopReason` is the budget that ran out. */
+  readonly to: (stopReason: 'states' | 'pulse') => Sink | undefined;
 }
 
 /** The parts of a search that a checkpoint saves and restores. */
@@ -106,7 +106,7 @@ function forbiddenBitsVerifier<L>(
   return (target, _isNew, label) => {
     if (target < 0 || steps === undefined || forbiddenBits === undefined) return;
     const bits = forbiddenBits(label);
-    for (let step = steps.first(source); step < steps.past(source); step++)
+    for (let step = steps.first(source); step < steps.endOf(source); step++)
       if (steps.target(step) === target && steps.forbidden(step) === bits) return;
     throw new SystemChanged();
   };

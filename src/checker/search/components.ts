@@ -27,7 +27,7 @@ export function* stronglyConnectedComponents(
     enter(root);
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const { state } = top;
-      if (top.step < steps.past(state)) {
+      if (top.step < steps.endOf(state)) {
         const target = steps.target(top.step++);
         if (region[target] !== 1) continue;
         if (order[target] === -1) enter(target);

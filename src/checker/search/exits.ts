@@ -11,23 +11,23 @@ import { Steps } from './steps.ts';
 export function withExits<L, V>(
   expandAgain: NonNullable<Space<L, V>['again']>,
   steps: Steps,
-  cut: ReadonlySet<number>,
+  exitStates: ReadonlySet<number>,
   fairness: FairnessClasses<L>,
 ): Steps {
   const all = new Steps({ forbidden: false, classes: true });
-  const outside = steps.sources;
-  for (let source = 0; source < outside; source++) {
+  const sinkState = steps.sources;
+  for (let source = 0; source < sinkState; source++) {
     pollBudget();
     all.begin(source);
-    for (let step = steps.first(source); step < steps.past(source); step++)
+    for (let step = steps.first(source); step < steps.endOf(source); step++)
       all.add(steps.target(step), 0, steps.kind(step));
-    if (cut.has(source))
+    if (exitStates.has(source))
       expandAgain(source, (target, _, label) => {
-        if (target < 0) all.add(outside, 0, fairness.kindOf(label));
+        if (target < 0) all.add(sinkState, 0, fairness.kindOf(label));
       });
     all.end();
   }
-  all.begin(outside);
+  all.begin(sinkState);
   all.end();
   return all;
 }

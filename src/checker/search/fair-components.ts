@@ -23,9 +23,9 @@ export function* fairComponents<L>(
       const classification = classifyComponent(steps, component, region, classes);
       if (classification === 'fair') yield component;
       if (classification === 'fair' || classification === 'unfair') continue;
-      const smaller = new Uint8Array(region.length);
-      for (const state of component) if (!classification.has(state)) smaller[state] = 1;
-      if (classification.size < component.length) pending.push(smaller);
+      const subregion = new Uint8Array(region.length);
+      for (const state of component) if (!classification.has(state)) subregion[state] = 1;
+      if (classification.size < component.length) pending.push(subregion);
     }
   }
 }
@@ -41,7 +41,7 @@ export function meetsWeakFairness<L>(
   state: number,
 ): boolean {
   if (classes.isStrong(fairness)) return false;
-  for (let step = steps.first(state); step < steps.past(state); step++)
+  for (let step = steps.first(state); step < steps.endOf(state); step++)
     if (classes.actionOf(steps.kind(step)) === fairness) return false;
   return classes.isSuspended?.(fairness, state) !== true;
 }
@@ -54,31 +54,32 @@ function classifyComponent<L>(
   classes: FairnessClasses<L>,
 ): 'fair' | 'unfair' | ReadonlySet<number> {
   const members = new Set(component);
-  const possibleIn = new Map<number, number>();
+  const enabledCounts = new Map<number, number>();
   const taken = new Set<number>();
   for (const state of component) {
-    const present = new Set<number>();
-    for (let step = steps.first(state); step < steps.past(state); step++) {
+    const enabledHere = new Set<number>();
+    for (let step = steps.first(state); step < steps.endOf(state); step++) {
       const kind = steps.kind(step);
       const fairness = classes.actionOf(kind);
-      if (fairness !== 0) present.add(fairness);
+      if (fairness !== 0) enabledHere.add(fairness);
       const target = steps.target(step);
       if (members.has(target) && region[target] === 1)
-        for (const settled of classes.settledBy(kind)) taken.add(settled);
+        for (const discharged of classes.settledBy(kind)) taken.add(discharged);
     }
-    for (const fairness of present) possibleIn.set(fairness, (possibleIn.get(fairness) ?? 0) + 1);
+    for (const fairness of enabledHere)
+      enabledCounts.set(fairness, (enabledCounts.get(fairness) ?? 0) + 1);
   }
-  const broken = new Set<number>();
-  for (const [fairness, states] of possibleIn) {
+  const starved = new Set<number>();
+  for (const [fairness, states] of enabledCounts) {
     if (taken.has(fairness)) continue;
     if (states === component.length) return 'unfair';
     if (!component.some((state) => meetsWeakFairness(steps, classes, fairness, state)))
-      broken.add(fairness);
+      starved.add(fairness);
   }
-  if (broken.size === 0) return 'fair';
+  if (starved.size === 0) return 'fair';
   const left = new Set<number>();
   for (const state of component)
-    for (let step = steps.first(state); step < steps.past(state); step++)
-      if (broken.has(classes.actionOf(steps.kind(step)))) left.add(state);
+    for (let step = steps.first(state); step < steps.endOf(state); step++)
+      if (starved.has(classes.actionOf(steps.kind(step)))) left.add(state);
   return left;
 }

@@ -36,7 +36,7 @@ export class FairCycles<L> {
   readonly #classes: FairnessClasses<L>;
   readonly #mustVisit: ((state: number) => boolean) | undefined;
   readonly #obligations = new Map<readonly number[], Obligations | undefined>();
-  #places = 0;
+  #nodeCount = 0;
 
   constructor(
     steps: Steps,
@@ -49,32 +49,32 @@ export class FairCycles<L> {
   }
 
   /**
-   * The shortest fair cycle through the state, of fewer than `below` steps; empty if the execution can stop there. With
+   * The shortest fair cycle through the state, of fewer than `lengthLimit` steps; empty if the execution can stop there. With
    * `isNeeded`, any fair cycle is returned if the budget runs out.
    */
   from(
     entry: number,
     component: readonly number[],
-    below: number,
+    lengthLimit: number,
     isNeeded: boolean,
   ): readonly number[] | undefined {
-    let isGoalOpen = this.#obligations.get(component);
+    let obligations = this.#obligations.get(component);
     if (!this.#obligations.has(component)) {
-      isGoalOpen = this.#obligationsIn(component);
-      this.#obligations.set(component, isGoalOpen);
+      obligations = this.#obligationsIn(component);
+      this.#obligations.set(component, obligations);
     }
     const found =
-      isGoalOpen === undefined || this.#places > maxSearchNodes
+      obligations === undefined || this.#nodeCount > maxSearchNodes
         ? undefined
-        : this.#shortest(entry, isGoalOpen, below);
-    return found ?? (isNeeded ? this.#any(entry, new Set(component)) : undefined);
+        : this.#shortestCycle(entry, obligations, lengthLimit);
+    return found ?? (isNeeded ? this.#anyCycle(entry, new Set(component)) : undefined);
   }
 
   #obligationsIn(component: readonly number[]): Obligations | undefined {
     const bits = new Map<number, number>();
     const visit = this.#mustVisit === undefined ? 0 : 1;
     for (const state of component)
-      for (const fairness of this.#possible(state)) {
+      for (const fairness of this.#enabledClasses(state)) {
         if (bits.has(fairness)) continue;
         if (bits.size + 1 >= maxClasses) return undefined;
         bits.set(fairness, 1 << (bits.size + 1));
@@ -86,48 +86,52 @@ export class FairCycles<L> {
     return meetsWeakFairness(this.#steps, this.#classes, fairness, state);
   }
 
-  *#possible(state: number): Generator<number> {
+  *#enabledClasses(state: number): Generator<number> {
     const steps = this.#steps;
-    for (let step = steps.first(state); step < steps.past(state); step++) {
+    for (let step = steps.first(state); step < steps.endOf(state); step++) {
       const fairness = this.#classes.actionOf(steps.kind(step));
       if (fairness !== 0) yield fairness;
     }
   }
 
-  #shortest(entry: number, isGoalOpen: Obligations, below: number): readonly number[] | undefined {
+  #shortestCycle(
+    entry: number,
+    obligations: Obligations,
+    lengthLimit: number,
+  ): readonly number[] | undefined {
     const steps = this.#steps;
-    const { members, bits, visit } = isGoalOpen;
-    const positionAt = (
+    const { members, bits, visit } = obligations;
+    const searchNodeAt = (
       state: number,
       settled: number,
       met: number,
       before?: SearchNode,
     ): SearchNode => {
-      let possible = 0;
-      for (const fairness of this.#possible(state)) possible |= bits.get(fairness) as number;
+      let enabled = 0;
+      for (const fairness of this.#enabledClasses(state)) enabled |= bits.get(fairness) as number;
       let released = this.#mustVisit?.(state) === true ? visit : 0;
       for (const [fairness, bit] of bits)
-        if (((possible | settled) & bit) === 0 && this.#isReleased(fairness, state))
-          released |= bit;
+        if (((enabled | settled) & bit) === 0 && this.#isReleased(fairness, state)) released |= bit;
       // Obligations that are already discharged are left out of `met`, so that equivalent search nodes have equal keys.
       const all = settled | released;
-      return { state, settled: all, met: (met | possible) & ~all, before };
+      return { state, settled: all, met: (met | enabled) & ~all, before };
     };
     const isFair = ({ settled, met }: SearchNode): boolean => ((visit | met) & ~settled) === 0;
-    const first = positionAt(entry, 0, 0);
+    const first = searchNodeAt(entry, 0, 0);
     if (isFair(first)) return [];
     const seen = new Set([keyOf(first)]);
     let level = [first];
-    for (let length = 1; length < below && level.length > 0; length++) {
+    for (let length = 1; length < lengthLimit && level.length > 0; length++) {
       const next: SearchNode[] = [];
-      for (const place of level) {
+      for (const node of level) {
         pollBudget();
-        for (let step = steps.first(place.state); step < steps.past(place.state); step++) {
+        for (let step = steps.first(node.state); step < steps.endOf(node.state); step++) {
           const target = steps.target(step);
           if (!members.has(target)) continue;
-          let taken = 0;
-          for (const one of this.#classes.settledBy(steps.kind(step))) taken |= bits.get(one) ?? 0;
-          const reached = positionAt(target, place.settled | taken, place.met, place);
+          let takenBits = 0;
+          for (const one of this.#classes.settledBy(steps.kind(step)))
+            takenBits |= bits.get(one) ?? 0;
+          const reached = searchNodeAt(target, node.settled | takenBits, node.met, node);
           if (target === entry && isFair(reached)) return statesTo(reached);
           const key = keyOf(reached);
           if (seen.has(key)) continue;
@@ -135,45 +139,49 @@ export class FairCycles<L> {
           next.push(reached);
         }
       }
-      this.#places += next.length;
-      if (this.#places > maxSearchNodes) return undefined;
+      this.#nodeCount += next.length;
+      if (this.#nodeCount > maxSearchNodes) return undefined;
       level = next;
     }
     return undefined;
   }
 
   /** Builds a fair cycle, not necessarily a shortest one, by discharging the fairness obligations one at a time. */
-  #any(entry: number, members: ReadonlySet<number>): readonly number[] {
-    const open = new Set<number>();
-    for (const state of members) for (const fairness of this.#possible(state)) open.add(fairness);
+  #anyCycle(entry: number, members: ReadonlySet<number>): readonly number[] {
+    const pending = new Set<number>();
+    for (const state of members)
+      for (const fairness of this.#enabledClasses(state)) pending.add(fairness);
     let isVisited = this.#mustVisit === undefined;
     const cycle: number[] = [];
     let at = entry;
-    const stand = (state: number): void => {
-      for (const fairness of open) if (this.#isReleased(fairness, state)) open.delete(fairness);
+    const moveTo = (state: number): void => {
+      for (const fairness of pending)
+        if (this.#isReleased(fairness, state)) pending.delete(fairness);
       isVisited ||= this.#mustVisit?.(state) === true;
       at = state;
     };
-    const go = (isWanted: (state: number, settled: readonly number[]) => boolean): boolean => {
-      const stem = this.#pathTo(at, members, isWanted);
+    const extendTo = (
+      isTarget: (state: number, settled: readonly number[]) => boolean,
+    ): boolean => {
+      const stem = this.#pathTo(at, members, isTarget);
       for (const { state, settled } of stem ?? []) {
-        for (const fairness of settled) open.delete(fairness);
+        for (const fairness of settled) pending.delete(fairness);
         cycle.push(state);
-        stand(state);
+        moveTo(state);
       }
       return stem !== undefined;
     };
-    stand(entry);
-    while (!isVisited) go((state) => this.#mustVisit?.(state) === true);
+    moveTo(entry);
+    while (!isVisited) extendTo((state) => this.#mustVisit?.(state) === true);
     // The component is fair, so each strong class that is enabled in it is also taken in it.
-    while (open.size > 0) {
+    while (pending.size > 0) {
       const isSettled = (state: number, settled: readonly number[]): boolean => {
-        if (settled.some((one) => open.has(one))) return true;
-        return [...open].some((one) => this.#isReleased(one, state));
+        if (settled.some((one) => pending.has(one))) return true;
+        return [...pending].some((one) => this.#isReleased(one, state));
       };
-      if (!go(isSettled)) break;
+      if (!extendTo(isSettled)) break;
     }
-    if (at !== entry) go((state) => state === entry);
+    if (at !== entry) extendTo((state) => state === entry);
     return cycle;
   }
 
@@ -181,7 +189,7 @@ export class FairCycles<L> {
   #pathTo(
     from: number,
     members: ReadonlySet<number>,
-    isWanted: (state: number, settled: readonly number[]) => boolean,
+    isTarget: (state: number, settled: readonly number[]) => boolean,
   ): readonly { readonly state: number; readonly settled: readonly number[] }[] | undefined {
     interface Step {
       readonly state: number;
@@ -195,12 +203,12 @@ export class FairCycles<L> {
       pollBudget();
       const before = queue[next];
       const source = before?.state ?? from;
-      for (let step = steps.first(source); step < steps.past(source); step++) {
+      for (let step = steps.first(source); step < steps.endOf(source); step++) {
         const state = steps.target(step);
         if (!members.has(state)) continue;
         const settled = this.#classes.settledBy(steps.kind(step));
         const taken: Step = { state, settled, before };
-        if (isWanted(state, settled)) {
+        if (isTarget(state, settled)) {
           const stem: Step[] = [];
           for (let at: Step | undefined = taken; at !== undefined; at = at.before) stem.push(at);
           return stem.reverse();
@@ -219,8 +227,8 @@ function keyOf({ state, settled, met }: SearchNode): string {
 }
 
 /** The states on the path to this search node, excluding the first. */
-function statesTo(place: SearchNode): readonly number[] {
+function statesTo(node: SearchNode): readonly number[] {
   const states: number[] = [];
-  for (let at = place; at.before !== undefined; at = at.before) states.push(at.state);
+  for (let at = node; at.before !== undefined; at = at.before) states.push(at.state);
   return states.reverse();
 }

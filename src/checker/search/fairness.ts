@@ -112,12 +112,12 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
   };
   const emptyKind = kind(0, []);
   const tick = isTimed ? kind(1, []) : emptyKind;
-  let held:
+  let blockedCache:
     | { readonly state: number; readonly classes: readonly (number | undefined)[] }
     | undefined;
-  const ofDecision = new WeakMap<Decision, number>();
-  const ofLabel = new WeakMap<Decisions, number>();
-  const actionIn = (decision: Decision): number => {
+  const kindByDecision = new WeakMap<Decision, number>();
+  const kindByLabel = new WeakMap<Decisions, number>();
+  const classOf = (decision: Decision): number => {
     // Duplication has no fairness in a queue: the copy stays at the head, and would block all other messages forever.
     if (decision.type === 'deliver' && decision.duplicate === true && isQueue(network)) return 0;
     const name = className(decision);
@@ -131,12 +131,12 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
       if (decision === undefined || last === undefined) return tick;
       if (isInterrupted(last)) return emptyKind;
       const ended = endedBy(label);
-      let number = ended.length === 0 ? ofDecision.get(decision) : ofLabel.get(label);
+      let number = ended.length === 0 ? kindByDecision.get(decision) : kindByLabel.get(label);
       if (number === undefined) {
         const timers = ended.map((timer) => numberOf(`fire ${timer}`));
-        number = kind(actionIn(decision), timers);
-        if (ended.length === 0) ofDecision.set(decision, number);
-        else ofLabel.set(label, number);
+        number = kind(classOf(decision), timers);
+        if (ended.length === 0) kindByDecision.set(decision, number);
+        else kindByLabel.set(label, number);
       }
       return number;
     },
@@ -144,9 +144,12 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
     settledBy: (number) => settled[number] as readonly number[],
     isStrong: (fairness) => strong[fairness] === true,
     isSuspended(fairness, state) {
-      if (held?.state !== state)
-        held = { state, classes: heldIn(state).map((one) => numbers.get(className(one) ?? '')) };
-      return held.classes.includes(fairness);
+      if (blockedCache?.state !== state)
+        blockedCache = {
+          state,
+          classes: heldIn(state).map((one) => numbers.get(className(one) ?? '')),
+        };
+      return blockedCache.classes.includes(fairness);
     },
     numbers: {
       told: () => ({

@@ -60,7 +60,7 @@ export class Findings {
   }
 
   /** Adds a batch of states and steps from the search log of the WebAssembly core. */
-  take(log: SearchLog): void {
+  addLog(log: SearchLog): void {
     this.generated += log.generated;
     this.parents.append(log.parents);
     this.#marks.append(log.marks);

@@ -45,14 +45,14 @@ export class Queue implements Frontier {
   }
 
   next(): number {
-    this.#enter();
+    this.#enterLevel();
     return this.#next++;
   }
 
-  /** The half-open index range of the next states to expand: at most `most` of them, all at the same depth. */
-  stretch(most: number): readonly [number, number] {
-    this.#enter();
-    return [this.#next, Math.min(this.#levelEnd, this.#next + most)];
+  /** The half-open index range of the next states to expand: at most `maxCount` of them, all at the same depth. */
+  nextRange(maxCount: number): readonly [number, number] {
+    this.#enterLevel();
+    return [this.#next, Math.min(this.#levelEnd, this.#next + maxCount)];
   }
 
   /** Restores a saved queue. */
@@ -74,7 +74,7 @@ export class Queue implements Frontier {
     this.#end = size;
   }
 
-  #enter(): void {
+  #enterLevel(): void {
     if (this.#next < this.#levelEnd) return;
     this.levels.push(this.#end - this.#levelEnd);
     this.#levelEnd = this.#end;

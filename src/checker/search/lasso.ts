@@ -38,10 +38,10 @@ export function findLasso<L>(
 ): Lasso | 'unknown' | undefined {
   const region = new Uint8Array(steps.sources);
   const { order, distances, parents } = reachableByDepth(steps, starts, depths, isIn);
-  let isWhole = true;
+  let isComplete = true;
   for (const state of order)
     if (isKnown(state)) region[state] = 1;
-    else isWhole = false;
+    else isComplete = false;
   const componentOf = new Map<number, readonly number[]>();
   for (const component of fairComponents(steps, region, classes))
     if (mustVisit === undefined || component.some(mustVisit))
@@ -59,7 +59,7 @@ export function findLasso<L>(
     best = { entry, cycle };
     shortest = distance + cycle.length;
   }
-  if (best === undefined) return isWhole ? undefined : 'unknown';
+  if (best === undefined) return isComplete ? undefined : 'unknown';
   const stem = [best.entry];
   for (let at = parents[best.entry] as number; at >= 0; at = parents[at] as number) stem.push(at);
   return { stem: stem.reverse(), cycle: best.cycle };
@@ -91,7 +91,7 @@ function reachableByDepth(
     for (const end = order.length; next < end; next++) {
       const at = order[next] as number;
       pollBudget();
-      for (let step = steps.first(at); step < steps.past(at); step++)
+      for (let step = steps.first(at); step < steps.endOf(at); step++)
         add(steps.target(step), distance + 1, at);
     }
   }

@@ -12,17 +12,20 @@ export interface Witness<L> {
 
 export function pathFinder<L, V>(space: Space<L, V>, parents: Int32List) {
   /** The labelled path through these states, the first of which must be an initial state. */
-  const along = (states: readonly number[], shows?: (before: V, after: V) => boolean): Witness<L> =>
-    space.walk?.(states, shows) ?? { path: space.labels(states), from: states[0] ?? 0 };
-  /** The path to `state`. If `last` is given, it is extended to `last` by a step that satisfies `shows`. */
+  const pathAlong = (
+    states: readonly number[],
+    isWitnessStep?: (before: V, after: V) => boolean,
+  ): Witness<L> =>
+    space.walk?.(states, isWitnessStep) ?? { path: space.labels(states), from: states[0] ?? 0 };
+  /** The path to `state`. If `last` is given, it is extended to `last` by a step that satisfies `isWitnessStep`. */
   const path = (
     state: number,
     last?: number,
-    shows?: (before: V, after: V) => boolean,
+    isWitnessStep?: (before: V, after: V) => boolean,
   ): Witness<L> => {
     const states = last === undefined ? [state] : [last, state];
     for (let at = parents.at(state); at >= 0; at = parents.at(at)) states.push(at);
-    return along(states.reverse(), last === undefined ? undefined : shows);
+    return pathAlong(states.reverse(), last === undefined ? undefined : isWitnessStep);
   };
-  return { along, path };
+  return { along: pathAlong, path };
 }

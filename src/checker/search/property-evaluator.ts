@@ -57,8 +57,8 @@ export function createPropertyEvaluator<L, V>(
   const dormant = new Set(properties);
   let violation = false;
   /** For each property and state, 1 if it is violated there. Stored only if several counterexamples are requested. */
-  const bad = new Map<Property<V>, Int32List>();
-  const endings = new Map<Property<V>, Map<string, LastStep<L>>>();
+  const violationFlags = new Map<Property<V>, Int32List>();
+  const lastSteps = new Map<Property<V>, Map<string, LastStep<L>>>();
   const isDecided = (property: Property<V>): boolean =>
     found.has(property) && (most === 1 || property.kind === 'reachable');
 
@@ -66,32 +66,32 @@ export function createPropertyEvaluator<L, V>(
     isExercisedIn(property, view) &&
     (property.kind !== 'linearizable' || hasResponses(historyOf(view)));
 
-  const note = (property: Property<V>, index: number, isBad: boolean): void => {
-    if (isBad && !found.has(property)) found.set(property, { state: index });
-    if (isBad) violation = true;
+  const note = (property: Property<V>, index: number, isViolated: boolean): void => {
+    if (isViolated && !found.has(property)) found.set(property, { state: index });
+    if (isViolated) violation = true;
     if (most === 1) return;
-    let marked = bad.get(property);
-    if (marked === undefined) {
-      marked = new Int32List();
-      bad.set(property, marked);
+    let flags = violationFlags.get(property);
+    if (flags === undefined) {
+      flags = new Int32List();
+      violationFlags.set(property, flags);
     }
-    marked.push(isBad ? 1 : 0);
+    flags.push(isViolated ? 1 : 0);
   };
-  const lead = (property: Property<V>, source: number, label: L): void => {
-    let known = endings.get(property);
-    if (known === undefined) {
-      known = new Map();
-      endings.set(property, known);
+  const recordLastStep = (property: Property<V>, source: number, label: L): void => {
+    let byShape = lastSteps.get(property);
+    if (byShape === undefined) {
+      byShape = new Map();
+      lastSteps.set(property, byShape);
     }
-    if (known.size >= most) return;
+    if (byShape.size >= most) return;
     const shape = shapeOf(label);
-    if (!known.has(shape)) known.set(shape, { source, label });
+    if (!byShape.has(shape)) byShape.set(shape, { source, label });
   };
 
   // The premise predicates are created once, since a state space caches results by function identity.
   const premises = new Map(properties.map((property) => [property, premiseOf(property)]));
   let watched: WatchedPredicates<V> | undefined;
-  let learntThen = 0;
+  let watchedVersion = 0;
   const defaults = new Map(stateful.map((property) => [property, inconclusiveResult(property)]));
 
   return {
@@ -112,7 +112,7 @@ export function createPropertyEvaluator<L, V>(
      * is requested.
      */
     endings: (property: Property<V>): readonly LastStep<L>[] => [
-      ...(endings.get(property)?.values() ?? []),
+      ...(lastSteps.get(property)?.values() ?? []),
     ],
     /** The predicate results that the liveness verdicts need. */
     marks,
@@ -125,18 +125,18 @@ export function createPropertyEvaluator<L, V>(
      * A snapshot of the progress so far, as plain data. Available only if one counterexample per property is requested.
      */
     learnt(): PropertyProgress {
-      const placeOf = (property: Property<V>): number => properties.indexOf(property);
+      const indexOf = (property: Property<V>): number => properties.indexOf(property);
       return {
-        found: [...found].map(([property, where]) => [placeOf(property), where]),
-        dormant: [...dormant].map(placeOf),
-        unsure: [...unsure].map(placeOf),
+        found: [...found].map(([property, decidedAt]) => [indexOf(property), decidedAt]),
+        dormant: [...dormant].map(indexOf),
+        unsure: [...unsure].map(indexOf),
       };
     },
     /** Restores the violations of transition properties that a saved search had found. */
     restoreSteps({ found: saved }: PropertyProgress): void {
-      for (const [place, where] of saved)
-        if (where.last !== undefined) {
-          found.set(properties[place] as Property<V>, where);
+      for (const [propertyIndex, decidedAt] of saved)
+        if (decidedAt.last !== undefined) {
+          found.set(properties[propertyIndex] as Property<V>, decidedAt);
           violation = true;
         }
     },
@@ -144,9 +144,9 @@ export function createPropertyEvaluator<L, V>(
     watched(): WatchedPredicates<V> {
       // Each property is exercised at most once and decided at most once, so this count changes whenever the set of
       // watched predicates does.
-      const learnt = found.size - dormant.size;
-      if (watched === undefined || learnt !== learntThen) {
-        learntThen = learnt;
+      const version = found.size - dormant.size;
+      if (watched === undefined || version !== watchedVersion) {
+        watchedVersion = version;
         watched = {
           states: [
             ...[...dormant].flatMap((property) => premises.get(property) ?? []),
@@ -160,15 +160,20 @@ export function createPropertyEvaluator<L, V>(
       return watched;
     },
     /**
-     * Yields the states in which a violation can begin. `isOwed` is true if the goal is still pending in the initial
+     * Yields the states in which a violation can begin. `isGoalPending` is true if the goal is still pending in the initial
      * states.
      */
-    *starts(property: TemporalProperty<V>, parents: Int32List, isOwed: boolean): Generator<number> {
+    *starts(
+      property: TemporalProperty<V>,
+      parents: Int32List,
+      isGoalPending: boolean,
+    ): Generator<number> {
       const isTriggered = marks.isTriggered(property);
       for (let state = 0; state < parents.length; state++) {
         const isFirst = parents.at(state) < 0;
-        if (property.kind === 'eventually' && !(isFirst && isOwed)) return;
-        if (property.kind === 'leadsTo' && !isTriggered(state) && !(isFirst && isOwed)) continue;
+        if (property.kind === 'eventually' && !(isFirst && isGoalPending)) return;
+        if (property.kind === 'leadsTo' && !isTriggered(state) && !(isFirst && isGoalPending))
+          continue;
         yield state;
       }
     },
@@ -189,16 +194,17 @@ export function createPropertyEvaluator<L, V>(
       }
     },
     step(source: number, target: number, label: L): void {
-      if (transitions.length + bad.size === 0) return;
+      if (transitions.length + violationFlags.size === 0) return;
       for (const property of transitions) {
         if (isDecided(property)) continue;
         if (property.allows(space.view(source), space.reached?.() ?? space.view(target))) continue;
         if (!found.has(property)) found.set(property, { state: source, last: target });
-        if (most > 1) lead(property, source, label);
+        if (most > 1) recordLastStep(property, source, label);
         violation = true;
       }
-      for (const [property, marked] of bad)
-        if (marked.at(target) === 1 && marked.at(source) === 0) lead(property, source, label);
+      for (const [property, flags] of violationFlags)
+        if (flags.at(target) === 1 && flags.at(source) === 0)
+          recordLastStep(property, source, label);
     },
   };
 }

@@ -105,7 +105,7 @@ export function search<L, V>(
   let source = 0;
   /** The index of the state that is being evaluated or expanded. */
   let at = 0;
-  const isOver = (): boolean =>
+  const shouldStop = (): boolean =>
     options.needsRestart?.() === true || (stopAtViolation && evaluator.hasViolation());
   const evaluateState = (state: number): void => {
     const view = space.view(state);
@@ -129,8 +129,8 @@ export function search<L, V>(
     evaluator.step(source, target, label);
     at = source;
     if (steps === undefined) return;
-    const klass = temporal.length === 0 ? 0 : fairness.kindOf(label);
-    steps.add(target, forbiddenBitsOf(possible, label, options), klass);
+    const fairnessKind = temporal.length === 0 ? 0 : fairness.kindOf(label);
+    steps.add(target, forbiddenBitsOf(possible, label, options), fairnessKind);
   };
   let reader: Reader | undefined;
   /** The callbacks for the fast search loop (`Reader`), which reports only what can change a verdict. */
@@ -144,17 +144,17 @@ export function search<L, V>(
     state(index) {
       const view = space.view(index);
       evaluator.state(view, index);
-      if (isOver()) reader?.halt();
+      if (shouldStop()) reader?.halt();
       pollBudget(8);
       return evaluator.marks.of(view);
     },
     step(from, target, label) {
       evaluator.step(from, target, label);
-      if (isOver()) reader?.halt();
+      if (shouldStop()) reader?.halt();
       pollBudget();
     },
     outside: (from, target) => findings.outOfBounds(from, target),
-    take: (log) => findings.take(log),
+    take: (log) => findings.addLog(log),
   };
   const mayContinue =
     pulse &&
@@ -162,11 +162,11 @@ export function search<L, V>(
       const { depth, queued } = frontier;
       return pulse({ distinct: space.size, generated: findings.generated, depth, queued });
     });
-  let isSpent = false;
+  let isOutOfBudget = false;
   /** If the search can be checkpointed, it stops only between two states. */
-  const continues = (): boolean => {
-    isSpent ||= mayContinue?.() === false;
-    if (isSpent) reader?.halt();
+  const hasBudget = (): boolean => {
+    isOutOfBudget ||= mayContinue?.() === false;
+    if (isOutOfBudget) reader?.halt();
     return true;
   };
   const begin = (): void => {
@@ -187,7 +187,7 @@ export function search<L, V>(
     : undefined;
   const paths = pathFinder(space, parents);
   const verdictsSoFar = (complete: boolean) => {
-    const isInOrder = frontier instanceof Queue && !isOver();
+    const isInOrder = frontier instanceof Queue && !shouldStop();
     // The search may have been stopped in the middle of its last state.
     const expanded = isInOrder && steps !== undefined ? steps.sources - 1 : 0;
     const found = { space, evaluator, parents, paths, steps, cut, complete, expanded, mayContinue };
@@ -195,7 +195,7 @@ export function search<L, V>(
   };
   let nextGrowthCheck = firstGrowthCheck;
   /** Whether to stop because a value keeps growing: it has grown too far, or a liveness violation is already known. */
-  const isEndless = (): boolean => {
+  const isUnbounded = (): boolean => {
     if (space.size < nextGrowthCheck) return false;
     nextGrowthCheck = 2 * space.size;
     const mayBeViolated = steps !== undefined && stopAtViolation;
@@ -211,9 +211,9 @@ export function search<L, V>(
     else frontier = resumeSearch(parts, checkpoint.from, forbiddenBits);
     if (evaluator.hasFastPath && frontier instanceof Queue) reader = space.reader?.(callbacks);
     while (frontier.queued > 0) {
-      if (isSpent || isOver() || space.size > maxStates || isEndless()) return false;
+      if (isOutOfBudget || shouldStop() || space.size > maxStates || isUnbounded()) return false;
       if (reader !== undefined && frontier instanceof Queue) {
-        const [from, to] = frontier.stretch(statesPerBudgetCheck);
+        const [from, to] = frontier.nextRange(statesPerBudgetCheck);
         frontier.advance(reader.advance(from, to, maxStates), space.size);
         pollBudget(statesPerBudgetCheck);
         continue;
@@ -231,7 +231,7 @@ export function search<L, V>(
   const stepsTo = (state: number) => (parents.length === 0 ? [] : paths.path(state).path);
   let explored: boolean | undefined;
   try {
-    explored = withBudget(checkpoint === undefined ? mayContinue : continues, explore);
+    explored = withBudget(checkpoint === undefined ? mayContinue : hasBudget, explore);
   } catch (error) {
     const subject = reader?.subject ?? at;
     throw withPathToState(error, () => describePath(stepsTo(subject).map(options.describeLabel)));
@@ -245,17 +245,17 @@ export function search<L, V>(
   const needsAudit =
     representations.hasAlternatives &&
     options.needsRestart?.() !== true &&
-    (explored === true || (explored === false && !isSpent && !isOver()));
+    (explored === true || (explored === false && !isOutOfBudget && !shouldStop()));
   const isAudited = needsAudit && withBudget(mayContinue, audit) === true;
-  if (needsAudit && !isAudited) isSpent = true;
+  if (needsAudit && !isAudited) isOutOfBudget = true;
   const complete = explored === true && isAudited === needsAudit && space.isPartial !== true;
   const isProved = !representations.hasAlternatives || (isAudited && representations.isExhaustive);
   const keyOrder = hasExactKeys() ? 'exact' : isProved ? undefined : 'sampled';
   const verdicts = verdictsSoFar(complete);
   // The time budget can also run out after the last state, while the verdicts are computed.
   const isUnfinished = !complete || verdicts.some(({ reason }) => reason === 'unfinished');
-  if (isUnfinished && !isOver() && frontier instanceof Queue) {
-    const to = checkpoint?.to(complete || isSpent ? 'pulse' : 'states');
+  if (isUnfinished && !shouldStop() && frontier instanceof Queue) {
+    const to = checkpoint?.to(complete || isOutOfBudget ? 'pulse' : 'states');
     if (to !== undefined) saveSearch(parts, frontier, to);
   }
   const { depth, levels } = frontier;
@@ -266,13 +266,13 @@ export function search<L, V>(
 }
 
 function forbiddenBitsOf<L, V>(
-  possible: readonly AlwaysPossible<V>[],
+  alwaysPossible: readonly AlwaysPossible<V>[],
   label: L,
   { forbids }: SearchOptions<L, V>,
 ): number {
   let bits = 0;
-  for (let i = 0; i < possible.length; i++)
-    if (forbids(possible[i] as AlwaysPossible<V>, label)) bits |= 1 << i;
+  for (let i = 0; i < alwaysPossible.length; i++)
+    if (forbids(alwaysPossible[i] as AlwaysPossible<V>, label)) bits |= 1 << i;
   return bits;
 }
 
@@ -282,8 +282,8 @@ const pathSampleSize = 64;
 function samplePath(parents: Int32List): readonly number[] {
   const path: number[] = [];
   for (let at = parents.length - 1; at >= 0; at = parents.at(at)) path.push(at);
-  const every = Math.max(1, Math.ceil(path.length / pathSampleSize));
-  return path.reverse().filter((_, index) => index % every === 0 || index === path.length - 1);
+  const stride = Math.max(1, Math.ceil(path.length / pathSampleSize));
+  return path.reverse().filter((_, index) => index % stride === 0 || index === path.length - 1);
 }
 
 /** How many steps of a longer path an error message shows. */

@@ -12,10 +12,10 @@ import type { Decisions } from './space.ts';
 /** Returns a function that gives a step's grouping key (shape): its last decision, without node names and payloads. */
 export function decisionShape(instance: Instance): (label: Decisions) => string {
   const machineOf = (address: Address): string => {
-    const place = instance.placeOf(address);
-    const node = instance.nodes[place.node];
-    if (node === undefined) throw new Error(`invariant broken: there is no node ${place.node}`);
-    return definitionOf(node, place.address).process.machine.id;
+    const location = instance.placeOf(address);
+    const node = instance.nodes[location.node];
+    if (node === undefined) throw new Error(`invariant broken: there is no node ${location.node}`);
+    return definitionOf(node, location.address).process.machine.id;
   };
   /** Identifies a node by the machines that it hosts, ignoring its name. */
   const hostOf = (id: string): string =>
@@ -23,7 +23,7 @@ export function decisionShape(instance: Instance): (label: Decisions) => string 
       .node(id)
       .processes.map(({ process }) => process.machine.id)
       .join('+');
-  const actOf = (decision: Decision): string => {
+  const actionOf = (decision: Decision): string => {
     switch (decision.type) {
       case 'deliver':
       case 'drop':
@@ -52,7 +52,7 @@ export function decisionShape(instance: Instance): (label: Decisions) => string 
     // The reduced search drops all messages in a single step, so all such steps share one key.
     if (last.type === 'drop' && label.length > 1) return 'drop all';
     const crashes = isActing(last) && last.crashAfter !== undefined ? ' and crash' : '';
-    return `${last.type} ${actOf(last)}${crashes}`;
+    return `${last.type} ${actionOf(last)}${crashes}`;
   };
 }
 

@@ -84,9 +84,12 @@ export interface Space<L, V> {
   labels(states: readonly number[]): readonly L[];
   /**
    * Under symmetry reduction: a concrete path through these orbits, with its initial state. Its last step satisfies
-   * `shows`.
+   * `isWitnessStep`.
    */
-  walk?(states: readonly number[], shows?: (before: V, after: V) => boolean): Walk<L> | undefined;
+  walk?(
+    states: readonly number[],
+    isWitnessStep?: (before: V, after: V) => boolean,
+  ): Walk<L> | undefined;
 }
 
 /** The callbacks of a search for a {@link Reader}. */
@@ -140,9 +143,9 @@ export interface SearchLog {
 export interface Reader {
   /**
    * Expands a half-open range of states, and returns the index of the next unexpanded state. It stops early once there
-   * are more than `most` states, or after {@link Reader.halt}.
+   * are more than `maxStates` states, or after {@link Reader.halt}.
    */
-  advance(from: number, to: number, most: number): number;
+  advance(from: number, to: number, maxStates: number): number;
   /** Stops after the current state. */
   halt(): void;
   /** The state to which an exception from `advance` is attributed. */

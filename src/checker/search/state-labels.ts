@@ -21,33 +21,33 @@ const propertiesPerWord = 15;
 export class StateLabels<V> {
   readonly #properties: readonly Property<V>[];
   /** The predicates, grouped by the word that stores their bits. */
-  readonly #marked: readonly (readonly LabelPredicate<V>[])[];
+  readonly #predicatesByWord: readonly (readonly LabelPredicate<V>[])[];
   readonly #numbers: readonly Int32List[];
 
   /** Every property must have a goal: it must be a liveness or an always-possible property. */
   constructor(properties: readonly Property<V>[]) {
     this.#properties = properties;
     const count = Math.ceil(properties.length / propertiesPerWord);
-    this.#marked = Array.from({ length: count }, (_, number) =>
+    this.#predicatesByWord = Array.from({ length: count }, (_, number) =>
       properties
         .slice(number * propertiesPerWord, (number + 1) * propertiesPerWord)
-        .flatMap((property, place) => labelPredicatesOf(property, 2 * place)),
+        .flatMap((property, position) => labelPredicatesOf(property, 2 * position)),
     );
-    this.#numbers = this.#marked.map(() => new Int32List());
+    this.#numbers = this.#predicatesByWord.map(() => new Int32List());
   }
 
   /** The predicates of all label bits; undefined if the bits do not fit into one word. */
   get marked(): readonly LabelPredicate<V>[] | undefined {
-    return this.#marked.length > 1 ? undefined : (this.#marked[0] ?? []);
+    return this.#predicatesByWord.length > 1 ? undefined : (this.#predicatesByWord[0] ?? []);
   }
 
   /** The label bits of a state, if they fit into one word. */
   of(state: V): number {
-    return labelBits(this.#marked[0] ?? [], state);
+    return labelBits(this.#predicatesByWord[0] ?? [], state);
   }
 
   add(state: V): void {
-    for (const [at, marked] of this.#marked.entries())
+    for (const [at, marked] of this.#predicatesByWord.entries())
       this.#numbers[at]?.push(labelBits(marked, state));
   }
 
@@ -65,7 +65,7 @@ export class StateLabels<V> {
 
   /** Whether the predicates still give the results that were stored for the state with this index. */
   matchStored(state: V, index: number): boolean {
-    return this.#marked.every(
+    return this.#predicatesByWord.every(
       (marked, at) => this.#numbers[at]?.at(index) === labelBits(marked, state),
     );
   }
@@ -82,10 +82,10 @@ export class StateLabels<V> {
     return isAlways ? () => true : this.#has(property, fromBit);
   }
 
-  #has(property: Property<V>, what: number): (state: number) => boolean {
-    const place = this.#properties.indexOf(property);
-    const numbers = this.#numbers[Math.floor(place / propertiesPerWord)] as Int32List;
-    const mark = what << (2 * (place % propertiesPerWord));
+  #has(property: Property<V>, labelBit: number): (state: number) => boolean {
+    const position = this.#properties.indexOf(property);
+    const numbers = this.#numbers[Math.floor(position / propertiesPerWord)] as Int32List;
+    const mark = labelBit << (2 * (position % propertiesPerWord));
     return (state) => (numbers.at(state) & mark) !== 0;
   }
 }

@@ -10,7 +10,7 @@ export interface StoredStepParts {
 }
 
 export class Steps {
-  readonly #firsts = new Int32List();
+  readonly #starts = new Int32List();
   readonly #ends = new Int32List();
   readonly #targets = new Int32List();
   #source = 0;
@@ -24,11 +24,11 @@ export class Steps {
 
   /** Begins the steps of a source state. Each source is added once, in any order. */
   begin(source: number): void {
-    while (this.#firsts.length <= source) {
-      this.#firsts.push(0);
+    while (this.#starts.length <= source) {
+      this.#starts.push(0);
       this.#ends.push(0);
     }
-    this.#firsts.set(source, this.#targets.length);
+    this.#starts.set(source, this.#targets.length);
     this.#source = source;
   }
 
@@ -46,7 +46,7 @@ export class Steps {
   append({ targets, forbidden, fairness, ends }: SearchLog): void {
     const before = this.#targets.length;
     for (const end of ends) {
-      this.#firsts.push(this.#ends.length === 0 ? 0 : this.#ends.at(this.#ends.length - 1));
+      this.#starts.push(this.#ends.length === 0 ? 0 : this.#ends.at(this.#ends.length - 1));
       this.#ends.push(before + end);
     }
     this.#targets.append(targets);
@@ -63,7 +63,7 @@ export class Steps {
   }
 
   get #lists(): readonly Int32List[] {
-    const all = [this.#firsts, this.#ends, this.#targets, this.#forbidden, this.#classes];
+    const all = [this.#starts, this.#ends, this.#targets, this.#forbidden, this.#classes];
     return all.filter((list) => list !== undefined);
   }
 
@@ -78,10 +78,10 @@ export class Steps {
   }
 
   first(source: number): number {
-    return this.#firsts.at(source);
+    return this.#starts.at(source);
   }
 
-  past(source: number): number {
+  endOf(source: number): number {
     return this.#ends.at(source);
   }
 

@@ -73,14 +73,15 @@ export function computeVerdicts<L, V>(
   const unknown = (reason: UnknownReason): Finding<L> => ({ verdict: 'unknown', reason });
 
   /**
-   * The further counterexamples, one for each last step in `endings`. The first ending belongs to the main
+   * The further counterexamples, one for each last step in `lastSteps`. The first ending belongs to the main
    * counterexample and is skipped, unless that counterexample has no steps.
    */
   const others = (
     witness: Witness<L>,
-    endings: readonly LastStep<L>[],
+    lastSteps: readonly LastStep<L>[],
   ): Pick<VerdictWithWitness<L>, 'others'> => {
-    const rest = witness.path.length === 0 ? endings.slice(0, distinct.most - 1) : endings.slice(1);
+    const rest =
+      witness.path.length === 0 ? lastSteps.slice(0, distinct.most - 1) : lastSteps.slice(1);
     if (rest.length === 0) return {};
     return {
       others: rest.map(({ source: from, label }) => {
@@ -90,7 +91,7 @@ export function computeVerdicts<L, V>(
     };
   };
 
-  const ofPossible = (property: AlwaysPossible<V>, graph: Steps): Finding<L> => {
+  const checkAlwaysPossible = (property: AlwaysPossible<V>, graph: Steps): Finding<L> => {
     const propertyIndex = evaluator.possible.indexOf(property);
     const isGoal = evaluator.marks.isGoal(property);
     const isTriggered = evaluator.marks.isTriggered(property);
@@ -98,11 +99,11 @@ export function computeVerdicts<L, V>(
     const state = alwaysPossibleViolation(graph, mayReachGoal, isTriggered, propertyIndex);
     if (state !== undefined) {
       const witness = path(state);
-      const endings =
+      const lastSteps =
         distinct.most === 1 || !complete
           ? []
           : stepsIntoDeadEnds(space, graph, mayReachGoal, isTriggered, propertyIndex, distinct);
-      return { verdict: 'violated', witness, ...others(witness, endings) };
+      return { verdict: 'violated', witness, ...others(witness, lastSteps) };
     }
     if (!complete) return unknown('unfinished');
     const isOpen =
@@ -118,28 +119,30 @@ export function computeVerdicts<L, V>(
    * The verdict on a liveness property. A counterexample is a lasso: a path to where the violation begins, a stem and a
    * cycle.
    */
-  const ofEndless = (property: TemporalProperty<V>, graph: Steps): Finding<L> => {
+  const checkLiveness = (property: TemporalProperty<V>, graph: Steps): Finding<L> => {
     depths ??= depthsOf(parents);
     const isGoal = evaluator.marks.isGoal(property);
-    const isAvoiding = (state: number): boolean => !isGoal(state);
+    const missesGoal = (state: number): boolean => !isGoal(state);
     // An eventually-always property is violated if its goal is false infinitely often, even if it is also true
     // infinitely often.
-    const isToStay = property.kind === 'eventuallyAlways';
-    const isOwed = isGoalOpen?.(property.name) ?? property.kind === 'eventually';
+    const isEventuallyAlways = property.kind === 'eventuallyAlways';
+    const isGoalPending = isGoalOpen?.(property.name) ?? property.kind === 'eventually';
     const violation = {
-      starts: [...evaluator.starts(property, parents, isOwed)],
+      starts: [...evaluator.starts(property, parents, isGoalPending)],
       depths,
-      isIn: (state: number) => (complete || state < expanded) && (isToStay || isAvoiding(state)),
+      isIn: (state: number) =>
+        (complete || state < expanded) && (isEventuallyAlways || missesGoal(state)),
       isKnown,
-      ...(isToStay ? { mustVisit: isAvoiding } : {}),
+      ...(isEventuallyAlways ? { mustVisit: missesGoal } : {}),
       classes: fairness,
     };
     let lasso = findLasso(graph, violation);
     if (!complete && typeof lasso !== 'object') return unknown('unfinished');
     if (lasso === 'unknown' && space.again !== undefined) {
       allSteps ??= withExits(space.again, graph, cut, fairness);
-      const isIn = (state: number): boolean => state < graph.sources && violation.isIn(state);
-      lasso = findLasso(allSteps, { ...violation, isIn, isKnown: () => true }) ?? 'unknown';
+      const isInRegion = (state: number): boolean => state < graph.sources && violation.isIn(state);
+      lasso =
+        findLasso(allSteps, { ...violation, isIn: isInRegion, isKnown: () => true }) ?? 'unknown';
     }
     if (lasso === 'unknown') return unknown('bounds');
     // A goal that holds infinitely often within the bounds may not do so beyond them, so the verdict is then unknown.
@@ -154,38 +157,44 @@ export function computeVerdicts<L, V>(
     return { verdict: 'violated', witness };
   };
 
-  const ofFound = (property: Property<V>): Finding<L> | undefined => {
-    const hit = evaluator.found(property);
-    if (hit === undefined) return undefined;
-    const shows =
+  const checkDecided = (property: Property<V>): Finding<L> | undefined => {
+    const decidedAt = evaluator.found(property);
+    if (decidedAt === undefined) return undefined;
+    const isWitnessStep =
       property.kind === 'transition'
         ? (before: V, after: V) => !property.allows(before, after)
         : undefined;
-    const witness = path(hit.state, hit.last, shows);
-    const why = hit.explanation === undefined ? {} : { explanation: hit.explanation };
+    const witness = path(decidedAt.state, decidedAt.last, isWitnessStep);
+    const explanationField =
+      decidedAt.explanation === undefined ? {} : { explanation: decidedAt.explanation };
     const verdict: Verdict = property.kind === 'reachable' ? 'holds' : 'violated';
-    return { verdict, ...why, witness, ...others(witness, evaluator.endings(property)) };
+    return {
+      verdict,
+      ...explanationField,
+      witness,
+      ...others(witness, evaluator.endings(property)),
+    };
   };
 
-  const ofGraph = (property: Property<V>): Finding<L> | undefined => {
+  const checkOnGraph = (property: Property<V>): Finding<L> | undefined => {
     if (steps === undefined) return undefined;
-    if (property.kind === 'alwaysPossible') return ofPossible(property, steps);
-    return isTemporal(property) ? ofEndless(property, steps) : undefined;
+    if (property.kind === 'alwaysPossible') return checkAlwaysPossible(property, steps);
+    return isTemporal(property) ? checkLiveness(property, steps) : undefined;
   };
 
-  const ofWhole = (property: Property<V>): Finding<L> | undefined => {
-    if (!complete) return expanded > 0 ? ofGraph(property) : undefined;
+  const checkUndecided = (property: Property<V>): Finding<L> | undefined => {
+    if (!complete) return expanded > 0 ? checkOnGraph(property) : undefined;
     if (evaluator.isInconclusive(property)) return unknown('history');
     if (property.kind === 'reachable')
       return cut.size > 0 ? unknown('bounds') : { verdict: 'violated' };
-    return ofGraph(property) ?? { verdict: 'holds' };
+    return checkOnGraph(property) ?? { verdict: 'holds' };
   };
 
   return properties.map((property): VerdictWithWitness<L> => {
     const { name, kind } = property;
     const finding =
-      ofFound(property) ??
-      withBudget(mayContinue, () => ofWhole(property)) ??
+      checkDecided(property) ??
+      withBudget(mayContinue, () => checkUndecided(property)) ??
       unknown('unfinished');
     const wasTriggered = kind === 'leadsTo' && isGoalOpen?.(name) === true;
     return { name, kind, exercised: wasTriggered || evaluator.wasExercised(property), ...finding };

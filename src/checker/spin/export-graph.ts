@@ -44,8 +44,8 @@ export function exportGraph(
     options,
     (index) => {
       const view = space.view(index);
-      for (const [which, { predicate }] of exported.told.entries())
-        holds[which]?.push(Boolean(predicate(view as never)));
+      for (const [position, { predicate }] of exported.told.entries())
+        holds[position]?.push(Boolean(predicate(view as never)));
     },
     {
       started: () => {

@@ -55,9 +55,11 @@ export function exportPromela(
   const needsExactKeys = (): boolean =>
     options.exactKeyOrder === undefined &&
     check(system, { ...options, reduce: false, stopAtViolation: false }).keyOrder === 'exact';
-  const full = { ...options, needsExactKeys };
+  const exportOptions = { ...options, needsExactKeys };
   return withRestarts(system.name, options, () =>
-    system.kind === 'transition-system' ? exportGraph(system, full) : exportSystem(system, full),
+    system.kind === 'transition-system'
+      ? exportGraph(system, exportOptions)
+      : exportSystem(system, exportOptions),
   );
 }
 
@@ -67,24 +69,24 @@ function exportSystem(system: AnySystem, options: ExportOptions): PromelaModel |
     throw new UserError(
       'the Promela model has no clocks, so it does not support timed timing; use asynchronous or synchronous timing',
     );
-  const bounds = (['constraint', 'boundary'] as const).flatMap((which) => {
-    const bound: unknown = instance.system[which];
+  const bounds = (['constraint', 'boundary'] as const).flatMap((boundName) => {
+    const bound: unknown = instance.system[boundName];
     // As in the search, only a result of exactly `false` excludes a state.
     return typeof bound === 'function'
-      ? [{ which, admits: (view: View): boolean => bound(view) !== false }]
+      ? [{ which: boundName, admits: (view: View): boolean => bound(view) !== false }]
       : [];
   });
   const stateAt = (index: number): Cursor => withMessages(space.columns, space.row(index));
   // Each constraint or boundary is evaluated through its decision tree, on the state that was added last.
-  const learning = bounds.map(({ which }, place) => [
+  const recordingBounds = bounds.map(({ which }, position) => [
     which,
     () => {
       const state = stateAt(space.size - 1);
-      return boundTrees[place]?.answer(state, state);
+      return boundTrees[position]?.evaluate(state, state);
     },
   ]);
   const space: SystemSpace = new SystemSpace(
-    { ...instance, system: { ...system, ...Object.fromEntries(learning) } },
+    { ...instance, system: { ...system, ...Object.fromEntries(recordingBounds) } },
     { scope, timing, reduce: false, store: 'exact', order: 'breadth-first' },
   );
   const queries = new PartQueries(space.columns);
@@ -98,14 +100,14 @@ function exportSystem(system: AnySystem, options: ExportOptions): PromelaModel |
   );
   const isComplete = exploreAll(space, options, (index) => {
     const state = stateAt(index);
-    for (const tree of trees) tree.answer(state, state);
+    for (const tree of trees) tree.evaluate(state, state);
   });
   if (!isComplete) return undefined;
-  const tabledBounds = boundTrees.map((bound, place) => {
+  const tabledBounds = boundTrees.map((bound, position) => {
     const tree = tabulatePredicate(bound);
     if (typeof tree !== 'string') return tree;
     throw new UserError(
-      `the ${bounds[place]?.which} of "${system.name}" cannot be written in Promela, since ${tree}; leave it out, or bound the system by its scope`,
+      `the ${bounds[position]?.which} of "${system.name}" cannot be written in Promela, since ${tree}; leave it out, or bound the system by its scope`,
     );
   });
   const assertions: Assertion[] = [];

@@ -78,7 +78,7 @@ export class PartQueries extends Queries {
         return new StateView(instance, { nodes } as unknown as State).records(process);
       };
       const value = view.records(process);
-      return this.#standIn(queries, node, { text: `records of ${process}`, value, read }) as never;
+      return this.#proxyFor(queries, node, { text: `records of ${process}`, value, read }) as never;
     };
     const queryIsUp = (id: string): void => {
       const { index } = instance.node(id);
@@ -93,24 +93,24 @@ export class PartQueries extends Queries {
       queries(cut, 'cut links');
       return view.isConnected(from, to);
     };
-    const whole = super.view(view, side, onQuery);
+    const baseView = super.view(view, side, onQuery);
     return {
-      parameters: whole.parameters,
+      parameters: baseView.parameters,
       isUp,
       isConnected,
       faults,
       records,
       get all() {
-        return whole.all;
+        return baseView.all;
       },
       get processes() {
-        return whole.processes;
+        return baseView.processes;
       },
       get observed() {
-        return whole.observed;
+        return baseView.observed;
       },
       get history() {
-        return whole.history;
+        return baseView.history;
       },
       get inFlight() {
         return messagesOf(view, queries);
@@ -123,27 +123,27 @@ export class PartQueries extends Queries {
     side: 0 | 1,
     onQuery: QueryListener,
   ): ProcessView {
-    const full = super.process(process, side, onQuery);
+    const baseProcess = super.process(process, side, onQuery);
     const { address, node: id } = process;
     const definition = this.#columns.instance.node(id);
-    const place = definition.processes.findIndex((one) => one.address === address);
+    const processIndex = definition.processes.findIndex((one) => one.address === address);
     // Family instances are created at run time, so this one may not exist in other states of the node.
-    if (place < 0) return full;
+    if (processIndex < 0) return baseProcess;
     const part = (key: 'value' | 'context'): unknown => {
       const valueIn = (one: ProcessView | undefined) => (one?.up === true ? one[key] : undefined);
-      return this.#standIn(this.#processQueries(side, onQuery), definition.index, {
+      return this.#proxyFor(this.#processQueries(side, onQuery), definition.index, {
         text: `${address} ${key}`,
         value: valueIn(process),
-        read: (state) => valueIn(viewsOf(definition, state).declared[place]),
+        read: (state) => valueIn(viewsOf(definition, state).declared[processIndex]),
       });
     };
     return {
       address,
       node: id,
-      in: full.in,
-      hasTag: full.hasTag,
+      in: baseProcess.in,
+      hasTag: baseProcess.hasTag,
       get up() {
-        return full.up as true;
+        return baseProcess.up as true;
       },
       get value() {
         return part('value') as never;
@@ -160,9 +160,9 @@ export class PartQueries extends Queries {
   }
 
   /** Returns a primitive as it is, and wraps an object in a proxy that records each field that is read. */
-  #standIn(queries: RecordQuery, node: number, { text, value, read }: StatePart): unknown {
-    const record = (what: string, summarize: (value: unknown) => string): void =>
-      queries(node, what, (state) => {
+  #proxyFor(queries: RecordQuery, node: number, { text, value, read }: StatePart): unknown {
+    const record = (queryText: string, summarize: (value: unknown) => string): void =>
+      queries(node, queryText, (state) => {
         const compute = summarize(read(this.#columns.moves.node(node, state)));
         return this.#results.of(compute, compute);
       });
@@ -173,7 +173,7 @@ export class PartQueries extends Queries {
       if (!parts.has(key))
         parts.set(
           key,
-          this.#standIn(queries, node, {
+          this.#proxyFor(queries, node, {
             text: `${text}.${key}`,
             value: (value as Readonly<Record<string, unknown>>)[key],
             read: (state) => (read(state) as Readonly<Record<string, unknown>> | undefined)?.[key],

@@ -33,10 +33,10 @@ export function graphModel(
     from += length;
     return at;
   });
-  const most = successors.reduce((largest, { length }) => Math.max(largest, length), 0);
+  const maxSuccessors = successors.reduce((largest, { length }) => Math.max(largest, length), 0);
   const hasSeveralStarts = starts.length !== 1;
-  const option = (may: string, then: string): string =>
-    `  :: d_step { c_expr { ${may} } -> c_code { ${then}; } }`;
+  const option = (guard: string, action: string): string =>
+    `  :: d_step { c_expr { ${guard} } -> c_code { ${action}; } }`;
   const lines = [
     ...blockComment(states.map((text, number) => `${number}: ${text}`)),
     '',
@@ -75,7 +75,7 @@ export function graphModel(
     ...(hasSeveralStarts
       ? starts.map((start) => option('now.state < 0', `now.state = ${start}`))
       : []),
-    ...Array.from({ length: most }, (_, k) =>
+    ...Array.from({ length: maxSuccessors }, (_, k) =>
       option(
         `now.state >= 0 && FIRST_SUCCESSOR(now.state) + ${k} < FIRST_SUCCESSOR(now.state + 1)`,
         `now.state = SUCCESSOR(FIRST_SUCCESSOR(now.state) + ${k})`,

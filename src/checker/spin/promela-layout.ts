@@ -78,7 +78,7 @@ export class Layout {
     return this.model.instance.hasHistory;
   }
 
-  get manyStarts(): boolean {
+  get hasManyStarts(): boolean {
     return this.model.starts.length !== 1;
   }
 
@@ -89,8 +89,10 @@ export class Layout {
 
   /** The index of the channel (lane) that carries an envelope. */
   laneOf(envelope: RoutedEnvelope): number {
-    const place = laneOf(this.model.instance.network, envelope);
-    return this.lanes.findIndex(({ lane, target }) => lane === place && target === envelope.target);
+    const laneId = laneOf(this.model.instance.network, envelope);
+    return this.lanes.findIndex(
+      ({ lane, target }) => lane === laneId && target === envelope.target,
+    );
   }
 }
 

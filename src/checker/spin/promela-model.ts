@@ -139,11 +139,11 @@ export function assertionName(kind: ExportedKind, index: number, name: string): 
 }
 
 export function describeProperty({ name, kind, description }: Property<never>): string {
-  const what =
+  const claim =
     kind === 'reachable'
       ? `${name} must be reachable, so Spin is expected to report a violation`
       : name;
-  return description === undefined ? what : `${what}: ${description}`;
+  return description === undefined ? claim : `${claim}: ${description}`;
 }
 
 export function headingOf(
@@ -153,13 +153,14 @@ export function headingOf(
   starts: number,
 ): readonly string[] {
   const set = Object.entries(parameters).map(([key, value]) => `${key}=${String(value)}`);
-  const more = starts === 1 ? '' : ', plus one that Spin stores before it chooses an initial state';
+  const extraStateNote =
+    starts === 1 ? '' : ', plus one that Spin stores before it chooses an initial state';
   return [
     `${name}${set.length === 0 ? '' : `, ${set.join(', ')}`}, as a model for Spin.`,
     '',
     '  spin -a model.pml && gcc -O2 -DSAFETY -DNOREDUCE -w -o pan pan.c && ./pan -n -c0 -m10000000',
     '',
-    `It has ${distinct} states${more}.`,
+    `It has ${distinct} states${extraStateNote}.`,
   ];
 }
 

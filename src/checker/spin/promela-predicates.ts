@@ -28,7 +28,7 @@ export class PredicateTables {
   readonly #queries: Row[] = [];
   readonly #branches: Row[] = [];
   readonly #numbers = new Map<InnerNode, number>();
-  readonly #equal = new Map<string, number>();
+  readonly #idByKey = new Map<string, number>();
 
   constructor(columns: Columns) {
     this.#columns = columns;
@@ -37,8 +37,8 @@ export class PredicateTables {
   /** The id of a tree, with 0 and 1 for the leaves false and true. A query whose branches are all equal is left out. */
   numberOf(tree: Tree): number {
     if (typeof tree !== 'object') return tree ? 1 : 0;
-    const known = this.#numbers.get(tree);
-    if (known !== undefined) return known;
+    const cached = this.#numbers.get(tree);
+    if (cached !== undefined) return cached;
     const { query } = tree;
     const next = Array.from(tree.branches, (one) =>
       one === undefined ? unknownLeaf : this.numberOf(one),
@@ -48,8 +48,8 @@ export class PredicateTables {
     const number =
       only !== undefined && others.length === 0
         ? only
-        : (this.#equal.get(key) ?? this.#write(query, next));
-    this.#equal.set(key, number);
+        : (this.#idByKey.get(key) ?? this.#write(query, next));
+    this.#idByKey.set(key, number);
     this.#numbers.set(tree, number);
     return number;
   }
@@ -57,7 +57,7 @@ export class PredicateTables {
   /** Adds a query to the tables and returns its id. `next` holds the id of the subtree for each query result. */
   #write(query: Query, next: readonly number[]): number {
     const { column, text } = query;
-    const { kind, index = 0, values } = this.#place(column, text);
+    const { kind, index = 0, values } = this.#locate(column, text);
     const first = this.#branches.length;
     for (let value = 0; value < values; value++) {
       // The Promela model has a separate counter for each kind of fault, so the value is already the query's result.
@@ -80,7 +80,7 @@ export class PredicateTables {
   }
 
   /** Locates a column in the Promela model: its kind, its index within that kind, and its number of values. */
-  #place(column: number, text: string): ColumnPosition {
+  #locate(column: number, text: string): ColumnPosition {
     const { instance, moves, cuts, faults, cut, observed } = this.#columns;
     const { observations, histories } = moves.observedStates;
     if (column === inFlightColumn) return { kind: 'inFlight', values: maxInFlight };
@@ -91,7 +91,7 @@ export class PredicateTables {
         values: moves.envelopes.length,
       };
     if (column < instance.nodes.length)
-      return { kind: 'node', index: column, values: moves.statesOf(column) };
+      return { kind: 'node', index: column, values: moves.stateCountOf(column) };
     if (column === faults)
       return {
         kind: 'fault',

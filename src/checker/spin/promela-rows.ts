@@ -65,9 +65,9 @@ export function nodeTables(layout: Layout): readonly string[] {
   for (const [index, states] of nodes.entries()) {
     deliveryBases.push(deliveryBase);
     const incoming = layout.incoming(index);
-    for (const [state, { deliveries: known }] of states.entries())
+    for (const [state, { deliveries: byEnvelope }] of states.entries())
       for (const [position, envelope] of incoming.entries()) {
-        const { first, count } = known.get(envelope) ?? { first: 0, count: 0 };
+        const { first, count } = byEnvelope.get(envelope) ?? { first: 0, count: 0 };
         deliveries.push({
           value: `{ ${first}, ${count} }`,
           ...(state === 0 && position === 0
@@ -134,7 +134,7 @@ export function nodeTables(layout: Layout): readonly string[] {
 export function networkTables(layout: Layout): readonly string[] {
   const { instance } = layout.model;
   const { network } = instance;
-  const placeOf = envelopePositions(layout);
+  const positions = envelopePositions(layout);
   const nodes = instance.nodes.length;
   return [
     '/* A message: its source, target and lane; its index among the messages to its target; whether a',
@@ -144,7 +144,7 @@ export function networkTables(layout: Layout): readonly string[] {
       'envelope',
       'struct envelope',
       layout.envelopes.map((one, index) => ({
-        value: `{ ${[one.source, one.target, layout.laneOf(one), placeOf[index], Number(mayBeLost(network, one))].join(', ')} }`,
+        value: `{ ${[one.source, one.target, layout.laneOf(one), positions[index], Number(mayBeLost(network, one))].join(', ')} }`,
         meaning: `${index}: ${one.from} to ${one.to}: ${describeMessage(one.message)}`,
       })),
     ),
@@ -182,11 +182,11 @@ export function networkTables(layout: Layout): readonly string[] {
 
 /** The index of each envelope among the envelopes addressed to the same node. */
 function envelopePositions(layout: Layout): readonly number[] {
-  const so: number[] = [];
+  const countByTarget: number[] = [];
   return layout.envelopes.map(({ target }) => {
-    const place = so[target] ?? 0;
-    so[target] = place + 1;
-    return place;
+    const position = countByTarget[target] ?? 0;
+    countByTarget[target] = position + 1;
+    return position;
   });
 }
 
@@ -201,13 +201,13 @@ function laneOrder(layout: Layout, index: number): number {
  */
 function markSuccessors(
   length: number,
-  known: (from: number) => readonly (number | undefined)[],
+  successorsOf: (from: number) => readonly (number | undefined)[],
 ): { readonly rows: readonly Row[]; readonly first: readonly number[] } {
   const rows: Row[] = [];
   const first: number[] = [];
   for (let from = 0; from < length; from++) {
     first.push(rows.length);
-    for (const [marks, next] of known(from).entries())
+    for (const [marks, next] of successorsOf(from).entries())
       if (next !== undefined) rows.push({ value: `{ ${marks}, ${next} }` });
   }
   return { rows, first: [...first, rows.length] };

@@ -13,14 +13,14 @@ import { declareVariables, legend } from './promela-variables.ts';
 /** The lines of the model after its header, and the maximum size of a state in bytes. */
 export function systemModel(model: SystemModel): { lines: readonly string[]; bytes: number } {
   const layout = new Layout(model);
-  const { queue, hasHistory, manyStarts } = layout;
+  const { queue, hasHistory, hasManyStarts: manyStarts } = layout;
   const { instance, space, assertions, bounds } = model;
   const predicates = new PredicateTables(space.columns);
   const roots = assertions.map(({ tree }) => predicates.numberOf(tree));
   const boundRoots = bounds.map((tree) => predicates.numberOf(tree));
   const { declared, bytes } = declareVariables(layout);
-  const remembers = instance.network.order === 'duplicating';
-  const code = { queue, remembers, hasHistory, manyStarts };
+  const keepsLastMessage = instance.network.order === 'duplicating';
+  const code = { queue, remembers: keepsLastMessage, hasHistory, manyStarts };
   // The assertions hold trivially until an initial state has been chosen.
   const guard = manyStarts ? '!now.has_started ? 1 : ' : '';
   const lines = [
@@ -61,32 +61,33 @@ export function systemModel(model: SystemModel): { lines: readonly string[]; byt
 function stepOptions(layout: Layout): readonly string[] {
   const { instance, starts, scope } = layout.model;
   const { nodes } = layout.tables;
-  const guarded = layout.manyStarts ? 'now.has_started && ' : '';
-  const option = (may: string, then: string): string =>
-    `  :: d_step { c_expr { ${guarded}${may} } -> c_code { ${then}; } }`;
+  const startGuard = layout.hasManyStarts ? 'now.has_started && ' : '';
+  const option = (guard: string, action: string): string =>
+    `  :: d_step { c_expr { ${startGuard}${guard} } -> c_code { ${action}; } }`;
   const lines: string[] = [];
-  if (layout.manyStarts)
+  if (layout.hasManyStarts)
     for (const [k, start] of starts.entries())
       lines.push(
         `  ${comment(`start ${start}`)}`,
         `  :: d_step { c_expr { !now.has_started } -> c_code { choose_start(${k}); } }`,
       );
   for (const { id, index } of instance.nodes) {
-    const most = Math.max(0, ...(nodes[index] ?? []).map(({ own }) => own.count));
-    if (most > 0) lines.push(`  ${comment(`${id} by itself`)}`);
-    for (let k = 0; k < most; k++)
+    const maxMoves = Math.max(0, ...(nodes[index] ?? []).map(({ own }) => own.count));
+    if (maxMoves > 0) lines.push(`  ${comment(`${id} by itself`)}`);
+    for (let k = 0; k < maxMoves; k++)
       lines.push(option(`(may_move)(${index}, ${k})`, `move_node(${index}, ${k})`));
   }
   for (const { title, slot, most, cells } of deliverySlots(layout)) {
     lines.push(`  ${comment(title)}`);
     for (let k = 0; k < most; k++) {
-      const may = `(may_deliver)(${slot}, ${k})`;
-      lines.push(option(may, `deliver(${slot}, ${k}, KEEPS_DELIVERED)`));
-      if (scope.duplication && !layout.keeps) lines.push(option(may, `deliver(${slot}, ${k}, 1)`));
+      const guard = `(may_deliver)(${slot}, ${k})`;
+      lines.push(option(guard, `deliver(${slot}, ${k}, KEEPS_DELIVERED)`));
+      if (scope.duplication && !layout.keeps)
+        lines.push(option(guard, `deliver(${slot}, ${k}, 1)`));
     }
     if (instance.network.order === 'set') continue;
-    for (let place = 0; place < cells; place++)
-      lines.push(option(`(may_lose)(${slot}, ${place})`, `lose(${slot}, ${place})`));
+    for (let cell = 0; cell < cells; cell++)
+      lines.push(option(`(may_lose)(${slot}, ${cell})`, `lose(${slot}, ${cell})`));
   }
   if (layout.cuts.length > 0) {
     lines.push('  /* starting and healing partitions */');
@@ -103,7 +104,7 @@ function deliverySlots(
   layout: Layout,
 ): readonly { title: string; slot: number; most: number; cells: number }[] {
   const { instance } = layout.model;
-  const most = (envelope: number): number => {
+  const maxAlternatives = (envelope: number): number => {
     const target = layout.envelopes[envelope]?.target ?? 0;
     const counts = (layout.tables.nodes[target] ?? []).map(
       ({ deliveries }) => deliveries.get(envelope)?.count ?? 0,
@@ -114,7 +115,7 @@ function deliverySlots(
     return layout.envelopes.map((one, slot) => ({
       title: `${one.from} to ${one.to}: ${describeMessage(one.message)}`,
       slot,
-      most: most(slot),
+      most: maxAlternatives(slot),
       cells: 1,
     }));
   return layout.lanes.map(({ lane, target, cells }, slot) => {
@@ -125,7 +126,7 @@ function deliverySlots(
     return {
       title: `the queue from ${source} to ${instance.nodes[target]?.id}`,
       slot,
-      most: Math.max(0, ...waiting.map(([number]) => most(number))),
+      most: Math.max(0, ...waiting.map(([number]) => maxAlternatives(number))),
       cells: instance.network.loses === 'any' ? cells : 1,
     };
   });

@@ -65,14 +65,14 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
       meaning: describeMove(move),
     });
   };
-  const acting = ({ whole, interrupted }: ActingMove, timeout = 0): void => {
+  const addActingRows = ({ whole, interrupted }: ActingMove, timeout = 0): void => {
     row(whole, { timeout });
     for (const move of interrupted) row(move, { timeout, isCutShort: true });
   };
   const numberOfSuspects = (peers: readonly number[] | undefined): number => {
     if (peers === undefined) return 1;
-    const known = suspects.findIndex((other) => other.join() === peers.join());
-    return 2 + (known < 0 ? suspects.push(peers) - 1 : known);
+    const existing = suspects.findIndex((other) => other.join() === peers.join());
+    return 2 + (existing < 0 ? suspects.push(peers) - 1 : existing);
   };
   const alternatives = (list: () => void): Alternatives => {
     const first = rows.length;
@@ -80,16 +80,16 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
     return { first, count: rows.length - first };
   };
   const nodes = instance.nodes.map((_, index) =>
-    Array.from({ length: moves.statesOf(index) }, (_unused, state): NodeStateTable => {
-      const { local, deliveries } = moves.known(index, state);
+    Array.from({ length: moves.stateCountOf(index) }, (_unused, state): NodeStateTable => {
+      const { local, deliveries } = moves.cachedMoves(index, state);
       const own = alternatives(() => {
         if (local === undefined) return;
-        for (const move of [...local.steps, ...local.operations]) acting(move);
+        for (const move of [...local.steps, ...local.operations]) addActingRows(move);
         for (const { move, suspects: peers } of local.expirations)
-          acting(move, numberOfSuspects(peers));
-        for (const move of [...local.lostForces, ...local.failedWrites]) acting(move);
+          addActingRows(move, numberOfSuspects(peers));
+        for (const move of [...local.lostForces, ...local.failedWrites]) addActingRows(move);
         if (local.crash !== undefined) row(local.crash);
-        for (const move of local.restarts) acting(move);
+        for (const move of local.restarts) addActingRows(move);
         if (local.loseDisk !== undefined) row(local.loseDisk);
       });
       const delivered = new Map<number, Alternatives>();
@@ -98,7 +98,7 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
           delivered.set(
             envelope,
             alternatives(() => {
-              for (const move of list) acting(move);
+              for (const move of list) addActingRows(move);
             }),
           );
       return {

@@ -15,7 +15,7 @@ export function legend(layout: Layout): readonly string[] {
   const lines: string[] = [];
   for (const { id, index } of instance.nodes) {
     lines.push(`node ${index} is ${id}; its states:`);
-    for (let state = 0; state < moves.statesOf(index); state++)
+    for (let state = 0; state < moves.stateCountOf(index); state++)
       lines.push(`  ${state}: ${nodeText(moves.node(index, state))}`);
     lines.push('');
   }
@@ -32,7 +32,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
   const { instance, scope, space } = layout.model;
   const { moves } = space;
   const starts = initialValues(layout);
-  const [only] = layout.manyStarts ? [] : starts;
+  const [only] = layout.hasManyStarts ? [] : starts;
   let bytes = 0;
   const variable = (name: string, largest: number, value = 0): string => {
     const { type, size } = typeFor(largest);
@@ -53,7 +53,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
     observation: 0,
     history: 0,
   };
-  const maxStateCount = Math.max(...instance.nodes.map((_, index) => moves.statesOf(index)));
+  const maxStateCount = Math.max(...instance.nodes.map((_, index) => moves.stateCountOf(index)));
   const flight = layout.queue
     ? [
         '/* The queues, concatenated, each starting at its head: the message id plus 1, or 0 for an empty cell. */',
@@ -64,7 +64,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
         array('in_flight', scope.copies, blank.flight),
       ];
   const declared = [
-    ...(layout.manyStarts
+    ...(layout.hasManyStarts
       ? [
           '/* Whether an initial state has been chosen. This adds one state before all others. */',
           'byte has_started = 0;',
@@ -96,7 +96,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
         ]
       : []),
   ];
-  if (layout.manyStarts) {
+  if (layout.hasManyStarts) {
     const rows = starts.flatMap(({ nodes, flight: inFlight, observation, history }) =>
       [...nodes, ...inFlight, observation, history].map(numberRow),
     );

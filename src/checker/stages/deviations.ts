@@ -54,12 +54,12 @@ export function searchDeviations(
    * have more deviations than later ones, so a later one is kept only if it is shorter.
    */
   const shortest = new Map<string, number>();
-  let taken = 0;
+  let stepCount = 0;
   let found: WalkViolation<Decisions> | undefined;
 
   /** Extends a prefix by a decision. Returns one prefix for each outcome of the immediate choices that follow. */
   const after = (prefix: Prefix, label: Decisions, before: State, turns: number): Prefix[] => {
-    taken++;
+    stepCount++;
     pollBudget(8);
     const { state } = apply(instance, before, label.at(-1) as Decision, { copies });
     const choices = openImmediateChoices(instance, state);
@@ -89,7 +89,7 @@ export function searchDeviations(
     turns: 0,
   }));
   let searched: DeviationResult = {};
-  const isOver = (): boolean => found !== undefined || taken > budget.steps;
+  const shouldStop = (): boolean => found !== undefined || stepCount > budget.steps;
   for (let count = 0; level.length > 0; count++) {
     const deviations: (readonly [Prefix, Decision])[] = [];
     for (const prefix of level) {
@@ -98,14 +98,14 @@ export function searchDeviations(
       for (const decision of enabled) if (decision !== normal) deviations.push([prefix, decision]);
       const turns = prefix.turns + (normal?.type === 'fire' ? 1 : 0);
       if (normal !== undefined) level.push(...after(prefix, [normal], prefix.state, turns));
-      if (isOver()) break;
+      if (shouldStop()) break;
     }
-    if (isOver()) break;
+    if (shouldStop()) break;
     searched = { deviations: { count, steps: budget.length } };
     level = deviations.flatMap(([prefix, decision]) =>
-      isOver() ? [] : after(prefix, [decision], prefix.state, prefix.turns),
+      shouldStop() ? [] : after(prefix, [decision], prefix.state, prefix.turns),
     );
-    if (isOver()) break;
+    if (shouldStop()) break;
   }
   return found === undefined ? searched : { found };
 }

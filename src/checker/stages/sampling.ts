@@ -49,31 +49,35 @@ export function sampleExecutions(
   };
   const model = { ...walkable, view };
   const progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
-  const reported = (sampling: Sampling, found: WalkViolation<readonly Decision[]>) => {
-    const unsearched = check(system, { maxStates: 1 });
+  const buildReport = (sampling: Sampling, found: WalkViolation<readonly Decision[]>) => {
+    const baseResult = check(system, { maxStates: 1 });
     return {
       sampling,
-      violation: withViolation(unsearched, model, shrinkCounterexample(config, found)),
+      violation: withViolation(baseResult, model, shrinkCounterexample(config, found)),
     };
   };
   return withBudget(
     () => onProgress(progress),
     () => {
-      const { found: deviating, ...tried } = searchDeviations(config, model, deviationBudget);
-      if (deviating !== undefined)
-        return reported(
+      const { found: deviationFound, ...coverage } = searchDeviations(
+        config,
+        model,
+        deviationBudget,
+      );
+      if (deviationFound !== undefined)
+        return buildReport(
           { walks: { count: 0, steps: 0 }, reached: [], foundBy: 'deviations' },
-          deviating,
+          deviationFound,
         );
       const { found, count, steps } = walk(model, walkBudget, seedrandom.alea('sampling'));
       const sampling = {
-        ...tried,
+        ...coverage,
         walks: { count, steps },
         reached: Object.keys(milestones).filter((name) => reached.has(name)),
       };
       return found === undefined
         ? { sampling }
-        : reported({ ...sampling, foundBy: 'walks' }, found);
+        : buildReport({ ...sampling, foundBy: 'walks' }, found);
     },
   );
 }

@@ -31,15 +31,15 @@ function prefixToViolation(
 ): readonly Decisions[] | undefined {
   const { instance, scope } = config;
   let { state } = initialState(instance, { copies: scope.copies, start: from });
-  const taken: Decisions[] = [];
+  const prefix: Decisions[] = [];
   for (const step of path) {
     const next = stateAfter(config, state, step);
     if (next === undefined) continue;
     const view = viewOf(instance, next);
     if (outOfBoundsTarget(instance.system, view) !== undefined) return undefined;
-    taken.push(step);
+    prefix.push(step);
     if (firstViolatedProperty([property], [viewOf(instance, state), view]) !== undefined)
-      return taken;
+      return prefix;
     state = next;
   }
   return undefined;

@@ -44,16 +44,16 @@ export function checkInStages(
   stages: readonly Stage[],
   options: StagedOptions,
 ): StagedResult {
-  const done = searchStages(system, stages, options);
-  const open = done.results.findIndex(({ verdict }) => verdict !== 'holds');
-  const isViolated = done.results.at(-1)?.verdict === 'violated';
-  const stage = open < 0 || isViolated ? done.results.length - 1 : open;
-  const last = done.results[stage] as CheckResult;
+  const outcome = searchStages(system, stages, options);
+  const firstUnproved = outcome.results.findIndex(({ verdict }) => verdict !== 'holds');
+  const isViolated = outcome.results.at(-1)?.verdict === 'violated';
+  const stage = firstUnproved < 0 || isViolated ? outcome.results.length - 1 : firstUnproved;
+  const last = outcome.results[stage] as CheckResult;
   // The user can interrupt the check after the last state of a stage, so test for that too.
-  const isUnfinished = done.results.length < stages.length && last.verdict === 'holds';
+  const isUnfinished = outcome.results.length < stages.length && last.verdict === 'holds';
   const result: CheckResult = isUnfinished ? { ...last, verdict: 'unknown' } : last;
-  const staged = { result, stage, stages: done.stages };
-  return done.isOver ? staged : withSampling(system, staged, options, stages.at(-1)?.reaches);
+  const staged = { result, stage, stages: outcome.stages };
+  return outcome.isOver ? staged : withSampling(system, staged, options, stages.at(-1)?.reaches);
 }
 
 /** The state budget of each fallback search, which runs after the default search has exhausted its budget. */
@@ -69,15 +69,15 @@ export function checkSmaller(
   options: StagedOptions,
 ): StagedResult {
   const stages = fallbackStages(system);
-  const done = searchStages(system, stages, { maxStates: fallbackStates, ...options });
-  const stage = done.results.length - 1;
-  const last = done.results[stage];
-  const isWhole =
+  const outcome = searchStages(system, stages, { maxStates: fallbackStates, ...options });
+  const stage = outcome.results.length - 1;
+  const last = outcome.results[stage];
+  const coversAll =
     last?.safetyOnly === true && last.properties.length === unfinished.properties.length;
-  const decides = last?.verdict === 'violated' || (last?.verdict === 'holds' && isWhole);
-  if (decides) return { result: last, stage, stages: done.stages };
-  const staged = { result: unfinished, stages: done.stages };
-  return done.isOver ? staged : withSampling(system, staged, options);
+  const isDecisive = last?.verdict === 'violated' || (last?.verdict === 'holds' && coversAll);
+  if (isDecisive) return { result: last, stage, stages: outcome.stages };
+  const staged = { result: unfinished, stages: outcome.stages };
+  return outcome.isOver ? staged : withSampling(system, staged, options);
 }
 
 /** The fallback stages: no faults, then fewer crashes, then the declared scope without the liveness properties. */
@@ -95,20 +95,23 @@ function fallbackStages(system: AnySystem): readonly Stage[] {
   })
     .filter(([, bound]) => bound !== 0 && bound !== false)
     .map(([name, bound]) => [name, bound === true ? false : 0]);
-  const fewer = Array.from({ length: crashes + Math.min(1, others.length) }, (_, count) => ({
-    description: count === 0 ? 'no faults' : `only crashes, at most ${count}`,
-    scope: { crashes: count, ...Object.fromEntries(others) },
-  }));
-  const safety = { description: 'the declared scope', safetyOnly: true };
-  return isMonotone(config) ? [...fewer, safety] : fewer;
+  const smallerStages = Array.from(
+    { length: crashes + Math.min(1, others.length) },
+    (_, count) => ({
+      description: count === 0 ? 'no faults' : `only crashes, at most ${count}`,
+      scope: { crashes: count, ...Object.fromEntries(others) },
+    }),
+  );
+  const safetyStage = { description: 'the declared scope', safetyOnly: true };
+  return isMonotone(config) ? [...smallerStages, safetyStage] : smallerStages;
 }
 
 function searchStages(system: AnySystem, stages: readonly Stage[], options: StagedOptions) {
   const { onStage, pulse, ...budget } = options;
-  const done = { results: [] as CheckResult[], stages: [] as StageResult[], isOver: false };
+  const outcome = { results: [] as CheckResult[], stages: [] as StageResult[], isOver: false };
   const mayContinue: typeof pulse = (progress) => {
-    done.isOver ||= !pulse(progress);
-    return !done.isOver;
+    outcome.isOver ||= !pulse(progress);
+    return !outcome.isOver;
   };
   for (const { reaches = {}, ...stage } of stages) {
     const { description: _, skip = [], ...bounds } = stage;
@@ -122,13 +125,13 @@ function searchStages(system: AnySystem, stages: readonly Stage[], options: Stag
     const { verdict, distinct } = result;
     const properties = result.properties.map(({ name }) => name);
     const summary = { ...stage, verdict, distinct, properties, reached };
-    done.results.push(result);
-    done.stages.push(summary);
+    outcome.results.push(result);
+    outcome.stages.push(summary);
     onStage(summary);
-    done.isOver ||= verdict === 'violated';
-    if (done.isOver) break;
+    outcome.isOver ||= verdict === 'violated';
+    if (outcome.isOver) break;
   }
-  return done;
+  return outcome;
 }
 
 function withoutMilestones(checked: CheckResult, names: readonly string[]) {

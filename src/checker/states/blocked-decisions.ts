@@ -15,18 +15,18 @@ import type { SystemSpace } from './system-space.ts';
 /** Returns a function that lists the decisions blocked by a forced write, given a state's index. */
 export function blockedDecisions(space: SystemSpace): (index: number) => readonly ActingDecision[] {
   const { instance, moves } = space.columns;
-  const known = new Map<string, readonly ActingDecision[]>();
+  const cache = new Map<string, readonly ActingDecision[]>();
   const cached = (key: string, list: () => readonly ActingDecision[]) => {
-    if (!known.has(key)) known.set(key, ignoringErrors(list));
-    return known.get(key) as readonly ActingDecision[];
+    if (!cache.has(key)) cache.set(key, ignoringErrors(list));
+    return cache.get(key) as readonly ActingDecision[];
   };
-  const ofNode = (index: number, definition: NodeDefinition): readonly ActingDecision[] => {
+  const blockedOnNode = (index: number, definition: NodeDefinition): readonly ActingDecision[] => {
     const target = definition.index;
     const number = space.value(index, target);
-    const held = moves.node(target, number);
-    if (!isNodeBlocked(held)) return [];
+    const nodeState = moves.node(target, number);
+    if (!isNodeBlocked(nodeState)) return [];
     const choices = cached(`${target} ${number}`, () =>
-      held.running.flatMap((running) =>
+      nodeState.running.flatMap((running) =>
         enabledChoices(definition, running).map(({ event }) => ({
           type: 'choose' as const,
           process: running.address,
@@ -42,7 +42,7 @@ export function blockedDecisions(space: SystemSpace): (index: number) => readonl
         cached(`${target} ${number} ${moves.numberOfEnvelope(envelope)}`, () => {
           const { from, to, message } = envelope;
           const decision = { type: 'deliver', from, to, message } as const;
-          const ready = unblockedNode(held);
+          const ready = unblockedNode(nodeState);
           const run = () => nodeStep(instance, target, ready, decision);
           return idleReason(instance, definition, ready, envelope, run) === undefined
             ? [decision]
@@ -51,7 +51,7 @@ export function blockedDecisions(space: SystemSpace): (index: number) => readonl
       );
     return [...choices, ...deliveries];
   };
-  return (index) => instance.nodes.flatMap((definition) => ofNode(index, definition));
+  return (index) => instance.nodes.flatMap((definition) => blockedOnNode(index, definition));
 }
 
 function unblockedNode({ agenda: _, ...node }: NodeState): NodeState {

@@ -16,8 +16,8 @@ export class CutSets {
   /** `initialCuts`: the links that are already cut in the initial state. */
   constructor(instance: Instance, maxPartitions: number, initialCuts: readonly number[] = []) {
     this.#nodes = instance.nodes.length;
-    const possible = maxPartitions === 0 ? [] : partitions(instance);
-    this.partitions = possible.map((decision) => {
+    const candidates = maxPartitions === 0 ? [] : partitions(instance);
+    this.partitions = candidates.map((decision) => {
       if (decision.type !== 'cut') throw new Error('invariant broken: a partition is a cut');
       const links = decision.links.map(
         ([a, b]) => instance.node(a).index * this.#nodes + instance.node(b).index,

@@ -19,7 +19,7 @@ const maxCachedStrings = 10_000;
 export class DataIndex {
   /** The interned values, indexed by id. */
   readonly values: unknown[] = [];
-  readonly #what: string;
+  readonly #description: string;
   readonly #isExact = hasExactKeys();
   readonly #hashes = new Int32List();
   readonly #sizes = new Int32List();
@@ -29,9 +29,9 @@ export class DataIndex {
   /** The size of the value that was hashed last. */
   #size = 0;
 
-  /** `what` describes the values, for the error message if one is not plain data. */
-  constructor(what: string) {
-    this.#what = what;
+  /** `description` describes the values, for the error message if one is not plain data. */
+  constructor(description: string) {
+    this.#description = description;
   }
 
   /** The id of the value, which is added if it is new. */
@@ -52,8 +52,8 @@ export class DataIndex {
   }
 
   isEqual(value: unknown, number: number): boolean {
-    const known = this.values[number];
-    return isEqualData(value, known) && (!this.#isExact || haveSameRepresentation(known, value));
+    const stored = this.values[number];
+    return isEqualData(value, stored) && (!this.#isExact || haveSameRepresentation(stored, value));
   }
 
   /** A measure of a value's size: its parts, and the characters of its strings and booleans. */
@@ -86,7 +86,7 @@ export class DataIndex {
     this.#size = 0;
     // Exact key mode hashes the canonical string, since many values differ only in what the structural hash ignores.
     const hash = this.#isExact ? undefined : this.#hash(value, 0);
-    return hash ?? hashOfString(canonical(value, this.#what) + aliasingKey(value));
+    return hash ?? hashOfString(canonical(value, this.#description) + aliasingKey(value));
   }
 
   /** A structural hash of the value; undefined if it is nested too deeply or may not be plain data. */

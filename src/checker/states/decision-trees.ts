@@ -63,13 +63,13 @@ const verifiedInitialHits = 64;
 const trialLookups = 1 << 14;
 
 export class DecisionTree {
-  readonly #what: string;
+  readonly #description: string;
   readonly #predicate: Predicate;
   readonly #queries: Queries;
   #root: Branch | undefined;
   #nodes = 0;
   #queryCount = 0;
-  #missed = 0;
+  #missCount = 0;
   /**
    * Why caching was disabled for this predicate, for example because it reads too much; undefined while it is cached.
    */
@@ -77,11 +77,16 @@ export class DecisionTree {
 
   readonly evaluations: Evaluations;
 
-  constructor(what: string, predicate: Predicate, queries: Queries, isOfSteps = false) {
-    this.#what = what;
+  constructor(
+    description: string,
+    predicate: Predicate,
+    queries: Queries,
+    isStepPredicate = false,
+  ) {
+    this.#description = description;
     this.#predicate = predicate;
     this.#queries = queries;
-    this.evaluations = new Evaluations(predicate, isOfSteps);
+    this.evaluations = new Evaluations(predicate, isStepPredicate);
     queries.register(this.evaluations);
   }
 
@@ -100,22 +105,23 @@ export class DecisionTree {
     if (times > this.#queryCount) this.#queryCount = times;
   }
 
-  answer(before: Cursor, after: Cursor): boolean {
+  evaluate(before: Cursor, after: Cursor): boolean {
     if (this.reason !== undefined) return this.#evaluate(before, after);
-    const known = this.#known(before, after);
-    const onQuery = ++this.#queryCount;
-    if (known === undefined) return this.#learn(before, after);
-    const isCompared = onQuery < verifiedInitialHits || (onQuery & (onQuery - 1)) === 0;
-    return isCompared ? this.#compare(known, before, after) : known;
+    const cached = this.#lookUp(before, after);
+    const lookupCount = ++this.#queryCount;
+    if (cached === undefined) return this.#evaluateAndInsert(before, after);
+    const shouldVerify =
+      lookupCount < verifiedInitialHits || (lookupCount & (lookupCount - 1)) === 0;
+    return shouldVerify ? this.#compare(cached, before, after) : cached;
   }
 
   /** Calls the predicate on states with a cached result, and throws if the results differ. */
   compare(before: Cursor, after: Cursor): void {
-    const known = this.reason === undefined ? this.#known(before, after) : undefined;
-    if (known !== undefined) this.#compare(known, before, after);
+    const cached = this.reason === undefined ? this.#lookUp(before, after) : undefined;
+    if (cached !== undefined) this.#compare(cached, before, after);
   }
 
-  #known(before: Cursor, after: Cursor): boolean | undefined {
+  #lookUp(before: Cursor, after: Cursor): boolean | undefined {
     let at = this.#root;
     while (at !== undefined && at !== true && at !== false) {
       const { query } = at;
@@ -126,19 +132,19 @@ export class DecisionTree {
   }
 
   /** Verifies a cached result by calling the predicate. The cache would otherwise hide that the predicate is impure. */
-  #compare(known: boolean, before: Cursor, after: Cursor): boolean {
+  #compare(cached: boolean, before: Cursor, after: Cursor): boolean {
     const result = this.#evaluate(before, after, true);
-    if (result === known) return result;
-    if (!this.#queries.hasStandIns) throw impurePredicateError(this.#what, known);
-    return this.#giveUp('it compares objects by identity', result);
+    if (result === cached) return result;
+    if (!this.#queries.hasStandIns) throw impurePredicateError(this.#description, cached);
+    return this.#disable('it compares objects by identity', result);
   }
 
   /** Calls the predicate on the real states. */
   #evaluate(before: Cursor, after: Cursor, isKnown = false): boolean {
     const earlier = before.view(isKnown);
-    const later = before === after ? earlier : after.view(isKnown);
-    const result = this.#predicate(earlier, later);
-    if (earlier.lookedAtMessages || later.lookedAtMessages) this.#queries.sawMessages = true;
+    const afterView = before === after ? earlier : after.view(isKnown);
+    const result = this.#predicate(earlier, afterView);
+    if (earlier.hasReadMessages || afterView.hasReadMessages) this.#queries.sawMessages = true;
     if (!isKnown) this.#record(before, after, undefined, result);
     return result;
   }
@@ -150,36 +156,36 @@ export class DecisionTree {
     });
   }
 
-  #learn(before: Cursor, after: Cursor): boolean {
+  #evaluateAndInsert(before: Cursor, after: Cursor): boolean {
     const path = new Set<Query | undefined>();
     const onQuery = (query: Query | undefined): unknown => path.add(query);
     let result: boolean;
     try {
       const earlier = this.#queries.view(before.view(), 0, onQuery);
-      const later = before === after ? earlier : this.#queries.view(after.view(), 1, onQuery);
-      result = this.#predicate(earlier, later);
+      const afterView = before === after ? earlier : this.#queries.view(after.view(), 1, onQuery);
+      result = this.#predicate(earlier, afterView);
     } catch (error) {
       // The error already has a message for the user, and a nondeterministic predicate might pass on a second call.
       if (isUserError(error) && !this.#queries.hasStandIns) throw error;
       // The recording view can fail where the real state does not, for example in structuredClone. If the
       // predicate itself throws, it does so again on the real states.
-      return this.#giveUp(
+      return this.#disable(
         'it reads the state in a way that cannot be tracked',
         this.#evaluate(before, after),
       );
     }
     if (this.#queries.hasStandIns) result = this.#compare(result, before, after);
     if (this.reason !== undefined) return result;
-    this.#missed++;
-    const isUseless = this.#queryCount > trialLookups && this.#missed > this.#queryCount / 2;
+    this.#missCount++;
+    const isUseless = this.#queryCount > trialLookups && this.#missCount > this.#queryCount / 2;
     const reads = [...path];
     if (path.has(undefined) || isUseless || !this.#insert(reads, before, after, result))
-      return this.#giveUp('it reads too much of the state', this.#evaluate(before, after));
+      return this.#disable('it reads too much of the state', this.#evaluate(before, after));
     this.#record(before, after, reads as Query[], result);
     return result;
   }
 
-  #giveUp(reason: string, result: boolean): boolean {
+  #disable(reason: string, result: boolean): boolean {
     this.reason = reason;
     this.#root = undefined;
     return result;
@@ -204,10 +210,10 @@ export class DecisionTree {
         if (++this.#nodes > maxNodes) return false;
       }
       if (at.query !== query) return false;
-      const answer = query.of((query.side === 0 ? before : after).read(query.column));
+      const branchValue = query.of((query.side === 0 ? before : after).read(query.column));
       const parent = at;
-      attach = (node) => parent.add(answer, node);
-      at = parent.after(answer);
+      attach = (node) => parent.add(branchValue, node);
+      at = parent.after(branchValue);
     }
     if (at !== undefined) return false;
     attach(result);
@@ -226,10 +232,10 @@ export function treeOf(predicate: object): DecisionTree | undefined {
 export function cachedPredicate(
   queries: Queries,
   predicate: (view: View) => boolean,
-  what = 'the predicate',
+  description = 'the predicate',
 ): (state: Cursor) => boolean {
-  const tree = new DecisionTree(what, predicate, queries);
-  const result = (state: Cursor): boolean => tree.answer(state, state);
+  const tree = new DecisionTree(description, predicate, queries);
+  const result = (state: Cursor): boolean => tree.evaluate(state, state);
   treesByPredicate.set(result, tree);
   return result;
 }
@@ -238,19 +244,19 @@ export function cachedPredicate(
 export function cachedTransition(
   queries: Queries,
   allows: (before: View, after: View) => boolean,
-  what = 'the predicate',
+  description = 'the predicate',
 ): (before: Cursor, after: Cursor) => boolean {
-  const tree = new DecisionTree(what, allows, queries, true);
-  const result = (before: Cursor, after: Cursor): boolean => tree.answer(before, after);
+  const tree = new DecisionTree(description, allows, queries, true);
+  const result = (before: Cursor, after: Cursor): boolean => tree.evaluate(before, after);
   treesByPredicate.set(result, tree);
   return result;
 }
 
 /** The property with its predicates memoized. */
 export function cachedProperty(queries: Queries, property: Property<View>): Property<Cursor> {
-  const what = `property "${property.name}"`;
+  const description = `property "${property.name}"`;
   return withPredicates<View, Cursor>(property, {
-    ofState: (predicate) => cachedPredicate(queries, predicate, what),
-    ofStep: (predicate) => cachedTransition(queries, predicate, what),
+    ofState: (predicate) => cachedPredicate(queries, predicate, description),
+    ofStep: (predicate) => cachedTransition(queries, predicate, description),
   });
 }

@@ -56,16 +56,16 @@ export class Environment {
   }
 
   /** Writes all steps of the environment; true if a message must be dropped before the next tick. */
-  act(state: ExpandedState): boolean {
+  writeSteps(state: ExpandedState): boolean {
     const { crashes, restarts, diskLosses, lostForces, failedWrites } = this.#scope;
     // A set network never removes a message.
-    const mustLose = this.#instance.network.order !== 'set' && this.#lose(state);
-    if (crashes + restarts + diskLosses + lostForces + failedWrites > 0) this.#fail(state);
-    if (this.#columns.cuts.mayChange) this.#partition(state);
+    const mustLose = this.#instance.network.order !== 'set' && this.#writeLosses(state);
+    if (crashes + restarts + diskLosses + lostForces + failedWrites > 0) this.#writeFailures(state);
+    if (this.#columns.cuts.mayChange) this.#writePartitions(state);
     return mustLose;
   }
 
-  #lose({ now, locals, cut }: ExpandedState): boolean {
+  #writeLosses({ now, locals, cut }: ExpandedState): boolean {
     const rows = this.#rows;
     let isDue = false;
     const lost: Decision[] = [];
@@ -77,10 +77,10 @@ export class Environment {
       const isDown = !(locals[target] as LocalMoves).up;
       if (!this.#losses.arePossible(cut, isDown)) continue;
       if (this.#losesAll) {
-        lost.push(...this.#losses.ofAll(link, content, cut, isDown));
+        lost.push(...this.#losses.dropAll(link, content, cut, isDown));
         rows.set(column, 0);
       } else
-        for (const loss of this.#losses.on(link, content, cut, isDown)) {
+        for (const loss of this.#losses.singleLosses(link, content, cut, isDown)) {
           isDue ||= loss.isDue;
           this.#writer.change(loss.label, column, loss.left);
         }
@@ -89,7 +89,7 @@ export class Environment {
     return isDue;
   }
 
-  #fail(state: ExpandedState): void {
+  #writeFailures(state: ExpandedState): void {
     const { now, locals, urgent } = state;
     const writer = this.#writer;
     const { faults: column, digits } = this.#columns;
@@ -103,12 +103,12 @@ export class Environment {
     const mayFailWrite = isAllowed('failedWrites');
     for (const [node, moves] of locals.entries()) {
       const { crash, restarts, loseDisk } = moves;
-      if (mayLoseForce) for (const move of moves.lostForces) writer.act(node, move);
-      if (mayFailWrite) for (const move of moves.failedWrites) writer.act(node, move);
-      if (crash !== undefined && writer.mayCrash) writer.take(node, crash);
+      if (mayLoseForce) for (const move of moves.lostForces) writer.writeWithCrashes(node, move);
+      if (mayFailWrite) for (const move of moves.failedWrites) writer.writeWithCrashes(node, move);
+      if (crash !== undefined && writer.mayCrash) writer.writeMove(node, crash);
       if (mayRestart && restarts.length > 0 && !this.#isAwaited(state, node))
-        for (const move of restarts) writer.act(node, move);
-      if (loseDisk !== undefined && mayLoseDisk) writer.take(node, loseDisk);
+        for (const move of restarts) writer.writeWithCrashes(node, move);
+      if (loseDisk !== undefined && mayLoseDisk) writer.writeMove(node, loseDisk);
     }
   }
 
@@ -116,7 +116,7 @@ export class Environment {
     return this.#isSynchronous && this.#timeouts.isAwaited(state, node);
   }
 
-  #partition({ now, cut }: ExpandedState): void {
+  #writePartitions({ now, cut }: ExpandedState): void {
     const { cut: column, faults, digits, cuts } = this.#columns;
     if (cut !== 0) return this.#writer.change(healLabel, column, 0);
     if (digits.of(now[faults] as number, 'partitions') >= this.#scope.partitions) return;

@@ -18,15 +18,15 @@ const maxEntries = 1 << 16;
 
 export class Evaluations {
   readonly predicate: (before: View, after: View) => unknown;
-  readonly isOfSteps: boolean;
+  readonly isStepPredicate: boolean;
   entries: Evaluation[] = [];
   #offered = 0;
   /** The sampling stride: one in this many evaluations is kept. It doubles whenever the list is full. */
   #stride = 1;
 
-  constructor(predicate: (before: View, after: View) => unknown, isOfSteps: boolean) {
+  constructor(predicate: (before: View, after: View) => unknown, isStepPredicate: boolean) {
     this.predicate = predicate;
-    this.isOfSteps = isOfSteps;
+    this.isStepPredicate = isStepPredicate;
   }
 
   /** Whether every evaluation was kept. */

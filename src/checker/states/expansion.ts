@@ -30,7 +30,7 @@ export class Expansion {
   readonly #environment: Environment;
   readonly #timeouts: Timeouts;
   /** Whether a message stays in the network after it is delivered. */
-  readonly #keeps: boolean;
+  readonly #keepsDelivered: boolean;
   /** The column values of the current state, and the moves of its nodes. */
   readonly #now: Int32Array;
   readonly #locals: LocalMoves[] = [];
@@ -46,7 +46,7 @@ export class Expansion {
       isSynchronous: options.timing === 'synchronous',
     });
     this.#timeouts = new Timeouts(columns);
-    this.#keeps = keepsDelivered(columns.instance.network);
+    this.#keepsDelivered = keepsDelivered(columns.instance.network);
     this.#now = new Int32Array(maxColumns(columns.instance) + (columns.times?.columns ?? 0));
   }
 
@@ -69,22 +69,22 @@ export class Expansion {
     let urgent = this.#deliver(cut);
     for (let node = 0; node < nodes; node++) {
       const { steps, isUrgent = steps.length > 0 } = locals[node] as LocalMoves;
-      for (let i = 0; i < steps.length; i++) writer.act(node, steps[i] as ActingMove);
+      for (let i = 0; i < steps.length; i++) writer.writeWithCrashes(node, steps[i] as ActingMove);
       urgent ||= isUrgent;
     }
     let hasOperations = false;
     for (let node = 0; node < nodes; node++)
       for (const move of (locals[node] as LocalMoves).operations) {
         hasOperations = true;
-        writer.act(node, move);
+        writer.writeWithCrashes(node, move);
       }
     if (timing === 'asynchronous') this.#expire();
     // Under synchronous timing, a timer fires only if no other step is enabled that could cancel it.
     else if (timing === 'synchronous' && !urgent)
       for (const [node, move] of this.#timeouts.due({ now, locals, cut }, hasOperations))
-        writer.act(node, move);
+        writer.writeWithCrashes(node, move);
     const state = { now, locals, cut, urgent: urgent && timing === 'synchronous' };
-    const mustLose = this.#environment.act(state);
+    const mustLose = this.#environment.writeSteps(state);
     if (times === undefined || urgent || mustLose) return;
     this.#rows.reset();
     if (!times.pass(this.#rows, () => writer.emit(tickLabel)))
@@ -95,7 +95,7 @@ export class Expansion {
   #expire(): void {
     for (let node = 0; node < this.#locals.length; node++)
       for (const { move } of (this.#locals[node] as LocalMoves).expirations)
-        this.#writer.act(node, move);
+        this.#writer.writeWithCrashes(node, move);
   }
 
   /**
@@ -111,9 +111,9 @@ export class Expansion {
       const content = this.#now[column] as number;
       if (content === 0) continue;
       if (!(this.#locals[target] as LocalMoves).ready) continue;
-      const takeable = contents.takeable(content);
-      for (let i = 0; i < takeable.length; i++) {
-        const message = takeable[i] as number;
+      const deliverable = contents.deliverable(content);
+      for (let i = 0; i < deliverable.length; i++) {
+        const message = deliverable[i] as number;
         const envelope = contents.envelopeOf(message);
         const age = contents.ageOf(message);
         const moves = this.#arrivals(target, envelope, age, cut);
@@ -121,23 +121,23 @@ export class Expansion {
         urgent ||= times?.isDue(age) ?? true;
         for (let j = 0; j < moves.length; j++) {
           const move = moves[j] as ActingMove;
-          if (this.#keeps) {
+          if (this.#keepsDelivered) {
             // On a duplicating network the last delivery is part of the state.
             if (delivered !== undefined) writer.before(delivered, envelope + 1);
-            writer.act(target, move);
+            writer.writeWithCrashes(target, move);
             continue;
           }
           if (!(this.#options.dominated && duplication)) {
             writer.before(column, contents.without(content, message));
-            writer.act(target, move);
+            writer.writeWithCrashes(target, move);
           }
           if (!duplication) continue;
-          writer.before(column, contents.kept(content, message));
-          writer.act(target, withDuplicate(move));
+          writer.before(column, contents.afterDuplicate(content, message));
+          writer.writeWithCrashes(target, withDuplicate(move));
         }
       }
     }
-    writer.alone();
+    writer.clearExtraUpdate();
     return urgent;
   }
 

@@ -11,7 +11,7 @@ export class FaultCounts {
   }
 
   /** The id of the fault counts after one more fault of that kind. */
-  plus(value: number, name: keyof FaultCount): number {
+  increment(value: number, name: keyof FaultCount): number {
     const after = this.#after[value] ?? {};
     this.#after[value] = after;
     after[name] ??= this.numberOf({ ...this.count(value), [name]: this.of(value, name) + 1 });

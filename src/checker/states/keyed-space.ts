@@ -24,7 +24,7 @@ export function keyedSpace(
 ): KeyedSpace {
   const index = new DataIndex(`a state of "${system.name}"`);
   const states = index.values;
-  const outside = (state: unknown): number | undefined => {
+  const violatedBound = (state: unknown): number | undefined => {
     if (system.boundary?.(state, parameters) === false) return outsideBoundary;
     return system.constraint?.(state, parameters) === false ? outsideConstraint : undefined;
   };
@@ -38,13 +38,13 @@ export function keyedSpace(
     steps(id) {
       if (isExpanded[id] !== true) return undefined;
       const found = [];
-      for (let step = steps.first(id); step < steps.past(id); step++)
+      for (let step = steps.first(id); step < steps.endOf(id); step++)
         found.push({ target: steps.target(step), label: labels[step] });
       return found;
     },
     find(state, expected = -1) {
       const isExpected = expected >= 0 && index.isEqual(state, expected);
-      return outside(state) ?? (isExpected ? expected : index.find(state));
+      return violatedBound(state) ?? (isExpected ? expected : index.find(state));
     },
   };
   const audit = new Audit();
@@ -54,7 +54,7 @@ export function keyedSpace(
 
   /** The index of the state, or a negative target if it is out of bounds. */
   const add = (state: unknown): number => {
-    const bound = outside(state);
+    const bound = violatedBound(state);
     if (bound !== undefined) return bound;
     const { length } = states;
     const number = index.add(state);
@@ -101,24 +101,28 @@ export function keyedSpace(
     view: (id) => states[id],
     reached: () => reached,
     start: (from) => states[from],
-    labels: (along) => labelsAlong(along),
-    walk: (along, shows) => ({ path: labelsAlong(along, shows), from: along[0] ?? 0 }),
+    labels: (pathStates) => labelsAlong(pathStates),
+    walk: (pathStates, isWitnessStep) => ({
+      path: labelsAlong(pathStates, isWitnessStep),
+      from: pathStates[0] ?? 0,
+    }),
   };
 
   /**
    * The labelled steps along a path of states. It takes the first step between each pair of states; the last step must
-   * also satisfy `shows`.
+   * also satisfy `isWitnessStep`.
    */
   function labelsAlong(
-    along: readonly number[],
-    shows?: (before: unknown, after: unknown) => boolean,
+    pathStates: readonly number[],
+    isWitnessStep?: (before: unknown, after: unknown) => boolean,
   ): readonly Successor<unknown>[] {
-    return along.slice(1).map((target, position) => {
-      const source = along[position] as number;
-      const isAny = shows === undefined || position < along.length - 2;
+    return pathStates.slice(1).map((target, position) => {
+      const source = pathStates[position] as number;
+      const acceptsAnyStep = isWitnessStep === undefined || position < pathStates.length - 2;
       const step = [...system.next(states[source], parameters)].find(
         ({ state }) =>
-          table.find(state, target) === target && (isAny || shows(states[source], state)),
+          table.find(state, target) === target &&
+          (acceptsAnyStep || isWitnessStep(states[source], state)),
       );
       if (step === undefined)
         throw new Error(`invariant broken: no step leads from ${source} to ${target}`);

@@ -9,19 +9,19 @@ export class LinkContents {
   hasMerged = false;
   readonly #queue: boolean;
   readonly #copies: number;
-  readonly #keeps: boolean;
+  readonly #keepsDelivered: boolean;
   /** The number of distinct message ages; 1 unless the timing is timed. */
   readonly #ages: number;
   readonly #contents: (readonly number[])[] = [[]];
   readonly #numbers = new Map<string, number>([['', 0]]);
   readonly #after: number[][] = [];
   readonly #without: number[][] = [];
-  readonly #takeable: (readonly number[])[] = [[]];
+  readonly #deliverable: (readonly number[])[] = [[]];
 
   constructor(network: NetworkSemantics, copies: number, ages = 1) {
     this.#queue = isQueue(network);
-    this.#keeps = keepsDelivered(network);
-    this.#copies = this.#keeps ? 1 : copies;
+    this.#keepsDelivered = keepsDelivered(network);
+    this.#copies = this.#keepsDelivered ? 1 : copies;
     this.#ages = ages;
   }
 
@@ -49,12 +49,12 @@ export class LinkContents {
   }
 
   /** The distinct messages that can be delivered next. */
-  takeable(number: number): readonly number[] {
-    return this.#takeable[number] as readonly number[];
+  deliverable(number: number): readonly number[] {
+    return this.#deliverable[number] as readonly number[];
   }
 
   /** The id of the link content that consists of these messages, given in send order. The copy limit is ignored. */
-  holding(messages: readonly number[]): number {
+  intern(messages: readonly number[]): number {
     return this.#numberOf(this.#queue ? messages : messages.toSorted((a, b) => a - b));
   }
 
@@ -63,8 +63,8 @@ export class LinkContents {
    * sent so far; that many are kept regardless of the copy limit.
    */
   with(number: number, envelope: number, times = 1): number {
-    if (times > this.#copies && !this.#keeps) {
-      return this.#present(number, envelope) >= times ? number : this.#added(number, envelope);
+    if (times > this.#copies && !this.#keepsDelivered) {
+      return this.#copiesOf(number, envelope) >= times ? number : this.#append(number, envelope);
     }
     let row = this.#after[number];
     if (row === undefined) {
@@ -73,24 +73,24 @@ export class LinkContents {
     }
     let after = row[envelope];
     if (after === undefined) {
-      const isFull = this.#present(number, envelope) >= this.#copies;
+      const isFull = this.#copiesOf(number, envelope) >= this.#copies;
       if (isFull) this.hasMerged = true;
-      after = isFull ? number : this.#added(number, envelope);
+      after = isFull ? number : this.#append(number, envelope);
       row[envelope] = after;
     }
     return after;
   }
 
-  #present(number: number, envelope: number): number {
+  #copiesOf(number: number, envelope: number): number {
     return this.content(number).filter((message) => this.envelopeOf(message) === envelope).length;
   }
 
-  #added(number: number, envelope: number): number {
-    return this.holding([...this.content(number), this.messageOf(envelope)]);
+  #append(number: number, envelope: number): number {
+    return this.intern([...this.content(number), this.messageOf(envelope)]);
   }
 
   /** The id of the link's content after a delivery that leaves a duplicate in flight. */
-  kept(number: number, _message: number): number {
+  afterDuplicate(number: number, _message: number): number {
     return number;
   }
 
@@ -122,7 +122,7 @@ export class LinkContents {
       number = this.#contents.length;
       this.#numbers.set(key, number);
       this.#contents.push(content);
-      this.#takeable.push(this.#queue ? content.slice(0, 1) : [...new Set(content)]);
+      this.#deliverable.push(this.#queue ? content.slice(0, 1) : [...new Set(content)]);
     }
     return number;
   }

@@ -22,7 +22,7 @@ export class Losses {
    * Caches the decisions that drop all messages of a link while no link is cut, by content and by whether the receiver
    * is down.
    */
-  readonly #ofAll = new Map<Link, (readonly Decision[] | undefined)[]>();
+  readonly #dropAllCache = new Map<Link, (readonly Decision[] | undefined)[]>();
 
   constructor(columns: Columns, scope: FullScope) {
     this.#columns = columns;
@@ -35,10 +35,10 @@ export class Losses {
   }
 
   /** The steps that each lose a single message on a link. */
-  on({ contents }: Link, content: number, cut: number, isDown: boolean): readonly Loss[] {
+  singleLosses({ contents }: Link, content: number, cut: number, isDown: boolean): readonly Loss[] {
     const { instance, times } = this.#columns;
-    const anyPlace = instance.network.loses === 'any';
-    const candidates = anyPlace ? contents.content(content) : contents.takeable(content);
+    const losesAnywhere = instance.network.loses === 'any';
+    const candidates = losesAnywhere ? contents.content(content) : contents.deliverable(content);
     return candidates.flatMap((message, position) => {
       const age = contents.ageOf(message);
       // An undeliverable message is dropped at the time when it would have arrived.
@@ -50,26 +50,31 @@ export class Losses {
       );
       if (drop === undefined) return [];
       const isDue = drop.cause !== 'loss' && times?.isDue(age) === true;
-      return anyPlace
+      return losesAnywhere
         ? [{ label: [{ ...drop, position }], left: contents.withoutAt(content, position), isDue }]
         : [{ label: [drop], left: contents.without(content, message), isDue }];
     });
   }
 
   /** The decisions that drop all losable messages on a link at once. */
-  ofAll(link: Link, content: number, cut: number, isDown: boolean): readonly Decision[] {
-    if (cut !== 0) return this.#allOn(link, content, cut, isDown);
-    let known = this.#ofAll.get(link);
-    if (known === undefined) {
-      known = [];
-      this.#ofAll.set(link, known);
+  dropAll(link: Link, content: number, cut: number, isDown: boolean): readonly Decision[] {
+    if (cut !== 0) return this.#computeDropAll(link, content, cut, isDown);
+    let cached = this.#dropAllCache.get(link);
+    if (cached === undefined) {
+      cached = [];
+      this.#dropAllCache.set(link, cached);
     }
     const at = 2 * content + (isDown ? 1 : 0);
-    known[at] ??= this.#allOn(link, content, cut, isDown);
-    return known[at];
+    cached[at] ??= this.#computeDropAll(link, content, cut, isDown);
+    return cached[at];
   }
 
-  #allOn({ contents }: Link, content: number, cut: number, isDown: boolean): readonly Decision[] {
+  #computeDropAll(
+    { contents }: Link,
+    content: number,
+    cut: number,
+    isDown: boolean,
+  ): readonly Decision[] {
     return contents.content(content).flatMap((envelope) => this.#drop(envelope, cut, isDown) ?? []);
   }
 

@@ -71,8 +71,11 @@ export function withDuplicate(move: ActingMove): ActingMove {
   if (copy === undefined) {
     const duplicate = ({ label, ...one }: Move): Move => {
       const [delivery, ...choices] = label;
-      const twice: Move['label'] = [{ ...delivery, duplicate: true } as Decision, ...choices];
-      return { ...one, label: recordEndedTimers(twice, timersEndedBy(label)) };
+      const duplicateLabel: Move['label'] = [
+        { ...delivery, duplicate: true } as Decision,
+        ...choices,
+      ];
+      return { ...one, label: recordEndedTimers(duplicateLabel, timersEndedBy(label)) };
     };
     copy = { whole: duplicate(move.whole), interrupted: move.interrupted.map(duplicate) };
     duplicateMoveCache.set(move, copy);

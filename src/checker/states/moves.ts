@@ -101,9 +101,9 @@ export class Moves {
 
   /** Whether any discovered node state has an armed timer or, with `mayRestart`, is down. */
   hasWaiting(mayRestart: boolean): boolean {
-    const waits = ({ up, running }: NodeState): boolean =>
+    const isWaiting = ({ up, running }: NodeState): boolean =>
       up ? running.some(({ state }) => state.timers.length > 0) : mayRestart;
-    return this.#nodes.some(({ all }) => all.some(waits));
+    return this.#nodes.some(({ all }) => all.some(isWaiting));
   }
 
   node(index: number, state: number): NodeState {
@@ -128,7 +128,7 @@ export class Moves {
    * which repeats it on the other representations of that state.
    */
   compute<T>(index: number, state: number, computation: (node: NodeState) => T): T {
-    return this.#audited(index, state, undefined, computation, isEqualData);
+    return this.#computeAudited(index, state, undefined, computation, isEqualData);
   }
 
   /** Like {@link compute}, for moves, which may also depend on an envelope. */
@@ -138,10 +138,16 @@ export class Moves {
     computation: Computation<readonly ActingMove[]>,
     envelope?: number,
   ): readonly ActingMove[] {
-    return this.#audited(index, state, envelope, computation, this.#comparison.acting);
+    return this.#computeAudited(
+      index,
+      state,
+      envelope,
+      computation,
+      this.#comparison.areMovesEqual,
+    );
   }
 
-  #audited<T>(
+  #computeAudited<T>(
     index: number,
     state: number,
     envelope: number | undefined,
@@ -159,12 +165,12 @@ export class Moves {
   }
 
   /** The number of known states of the node. */
-  statesOf(index: number): number {
+  stateCountOf(index: number): number {
     return (this.#nodes[index] as Interner<NodeState>).all.length;
   }
 
   /** The cached moves of a node's state. After a complete search, these are all reachable moves. */
-  known(index: number, state: number): KnownMoves {
+  cachedMoves(index: number, state: number): KnownMoves {
     const local = this.#locals[index]?.[state];
     return { local, deliveries: this.#deliveries[index]?.[state] ?? [] };
   }
@@ -174,7 +180,13 @@ export class Moves {
     const known = this.#locals[index]?.[state];
     if (known !== undefined) return known;
     const computation = (node: NodeState): LocalMoves => this.#localOf(index, node);
-    const moves = this.#audited(index, state, undefined, computation, this.#comparison.local);
+    const moves = this.#computeAudited(
+      index,
+      state,
+      undefined,
+      computation,
+      this.#comparison.local,
+    );
     (this.#locals[index] as (LocalMoves | undefined)[])[state] = moves;
     return moves;
   }
@@ -206,10 +218,12 @@ export class Moves {
     const { crashes, diskLosses } = this.#scope;
     const crash: Decision = { type: 'crash', node: id };
     const loss: Decision = { type: 'loseDisk', node: id };
-    const losable = diskLosses > 0 && !node.up && node.disk.log.length > 0;
+    const canLoseDisk = diskLosses > 0 && !node.up && node.disk.log.length > 0;
     return {
-      crash: node.up && crashes > 0 ? this.#quiet(index, crash, crashedNode(node)) : undefined,
-      loseDisk: losable ? this.#quiet(index, loss, { ...node, disk: emptyDisk }) : undefined,
+      crash: node.up && crashes > 0 ? this.#silentMove(index, crash, crashedNode(node)) : undefined,
+      loseDisk: canLoseDisk
+        ? this.#silentMove(index, loss, { ...node, disk: emptyDisk })
+        : undefined,
     };
   }
 
@@ -241,7 +255,7 @@ export class Moves {
    * their memory.
    */
   readonly #hasDeliveries = (moves: readonly ActingMove[], node: NodeState, sent: RoutedEnvelope) =>
-    this.#comparison.acting(moves, this.#deliver(node, sent));
+    this.#comparison.areMovesEqual(moves, this.#deliver(node, sent));
 
   #deliver(node: NodeState, sent: RoutedEnvelope): readonly ActingMove[] {
     const index = sent.target;
@@ -266,7 +280,7 @@ export class Moves {
     index: number,
     before: NodeState,
     decision: ActingDecision,
-    inARow = 0,
+    choiceCount = 0,
   ): readonly ActingMove[] {
     const { points, move, node } = this.#move(index, before, decision);
     const interrupted: Move[] = [];
@@ -277,24 +291,24 @@ export class Moves {
     const choices = immediateChoices(this.instance.nodes[index] as NodeDefinition, node);
     const [first] = choices;
     if (first === undefined) return [{ whole: move, interrupted }];
-    validateChoiceCount(inARow, first);
+    validateChoiceCount(choiceCount, first);
     const { now } = decision;
     const after = choices.flatMap((choice) => {
       const next: Choose = now === undefined ? choice : { ...choice, now };
-      return this.acting(index, node, next, inARow + 1);
+      return this.acting(index, node, next, choiceCount + 1);
     });
     return after.map((next, position) => ({
-      whole: this.#joined(move, next.whole),
+      whole: this.#concat(move, next.whole),
       interrupted: [
         // A crash within the first decision precedes every choice, so list it only for the first outcome.
         ...(position === 0 ? interrupted : []),
-        ...next.interrupted.map((cut) => this.#joined(move, cut)),
+        ...next.interrupted.map((interruptedMove) => this.#concat(move, interruptedMove)),
       ],
     }));
   }
 
   /** Builds a move that sends nothing and emits no marks, such as a crash. */
-  #quiet(index: number, decision: Decision, after: NodeState): Move {
+  #silentMove(index: number, decision: Decision, after: NodeState): Move {
     const next = this.numberOfNode(index, after);
     return {
       label: [decision],
@@ -306,20 +320,20 @@ export class Moves {
     };
   }
 
-  #joined(first: Move, then: Move): Move {
+  #concat(first: Move, second: Move): Move {
     return {
       label: recordEndedTimers(
-        [...first.label, ...then.label],
-        [...timersEndedBy(first.label), ...timersEndedBy(then.label)],
+        [...first.label, ...second.label],
+        [...timersEndedBy(first.label), ...timersEndedBy(second.label)],
       ),
-      next: then.next,
-      sends: [...first.sends, ...then.sends],
+      next: second.next,
+      sends: [...first.sends, ...second.sends],
       times:
-        first.times === undefined && then.times === undefined
+        first.times === undefined && second.times === undefined
           ? undefined
-          : [first, then].flatMap(({ sends, times }) => times ?? sends.map(() => 1)),
-      marks: this.observedStates.joined(first.marks, then.marks),
-      armed: [...first.armed, ...then.armed],
+          : [first, second].flatMap(({ sends, times }) => times ?? sends.map(() => 1)),
+      marks: this.observedStates.concatMarks(first.marks, second.marks),
+      armed: [...first.armed, ...second.armed],
       fault: first.fault,
     };
   }
@@ -370,11 +384,11 @@ function queuedCopies(definition: NodeDefinition, node: NodeState, sent: RoutedE
  */
 function hasLaterDuplicate(node: NodeState, { process, timer }: Fire): boolean {
   const timers = findProcess(node, process)?.state.timers ?? [];
-  const place = timers.findIndex(({ id }) => id === timer);
-  const { id: _, ...like } = timers[place] as Timer;
+  const position = timers.findIndex(({ id }) => id === timer);
+  const { id: _, ...timerFields } = timers[position] as Timer;
   return timers
-    .slice(place + 1)
-    .some(({ id: other, ...twin }) => canonical(twin) === canonical(like));
+    .slice(position + 1)
+    .some(({ id: other, ...otherFields }) => canonical(otherFields) === canonical(timerFields));
 }
 
 const noMoves: readonly ActingMove[] = [];

@@ -21,8 +21,8 @@ export class ObservedStates {
   readonly #observations = new Interner<unknown>();
   readonly #histories = new Interner<ClientHistory>();
   readonly #observed: number[][] = [];
-  readonly #followed: number[][] = [];
-  readonly #joined = new Map<string, number>();
+  readonly #historySuccessors: number[][] = [];
+  readonly #concatCache = new Map<string, number>();
   readonly audit = new Audit();
   readonly representations = new Representations<unknown>(this.audit, {
     name: 'observer',
@@ -76,17 +76,17 @@ export class ObservedStates {
   }
 
   /** The id of the concatenation of two lists of marks. */
-  joined(first: number, then: number): number {
-    if (first === 0 || then === 0) return first + then;
-    const key = `${first} ${then}`;
-    let number = this.#joined.get(key);
+  concatMarks(first: number, second: number): number {
+    if (first === 0 || second === 0) return first + second;
+    const key = `${first} ${second}`;
+    let number = this.#concatCache.get(key);
     if (number === undefined) {
       const join = (a: readonly ObservedMark[], b: readonly ObservedMark[]): number =>
         this.numberOfMarks([...a, ...b]);
-      number = join(this.marks[first] ?? [], this.marks[then] ?? []);
-      this.#joined.set(key, number);
+      number = join(this.marks[first] ?? [], this.marks[second] ?? []);
+      this.#concatCache.set(key, number);
       const lists = this.#markRepresentations;
-      lists.dependOnBoth(first, lists, then, number, (result, a, b) => join(a, b) === result);
+      lists.dependOnBoth(first, lists, second, number, (result, a, b) => join(a, b) === result);
     }
     return number;
   }
@@ -127,8 +127,8 @@ export class ObservedStates {
   }
 
   /** The client history after a list of marks. */
-  follow(history: number, marks: number): number {
-    return this.#after(this.#followed, history, marks, (list) => {
+  historyAfter(history: number, marks: number): number {
+    return this.#after(this.#historySuccessors, history, marks, (list) => {
       let seen = this.histories[history] as ClientHistory;
       for (const mark of list) seen = withMark(seen, mark);
       return this.numberOfHistory(seen);
@@ -140,22 +140,22 @@ export class ObservedStates {
     return this.#observed[from] ?? [];
   }
 
-  /** The cached results of {@link follow} for a history, by list of marks. */
+  /** The cached results of {@link historyAfter} for a history, by list of marks. */
   knownHistories(from: number): readonly (number | undefined)[] {
-    return this.#followed[from] ?? [];
+    return this.#historySuccessors[from] ?? [];
   }
 
   #after(
-    known: number[][],
+    cache: number[][],
     from: number,
     marks: number,
     compute: (list: readonly ObservedMark[]) => number,
   ): number {
     if (marks === 0) return from;
-    let after = known[from];
+    let after = cache[from];
     if (after === undefined) {
       after = [];
-      known[from] = after;
+      cache[from] = after;
     }
     let number = after[marks];
     if (number === undefined) {
@@ -176,10 +176,10 @@ function observationKey(observed: unknown): string {
 
 /** Whether two equal lists of marks also have the same key order in their requests and responses. */
 function haveSamePayloads(
-  subset: readonly ObservedMark[],
+  marks: readonly ObservedMark[],
   others: readonly ObservedMark[],
 ): boolean {
-  return subset.every(
-    ({ name, data }, place) => !isHistoryMark(name) || haveSameKeyOrder(data, others[place]?.data),
+  return marks.every(
+    ({ name, data }, index) => !isHistoryMark(name) || haveSameKeyOrder(data, others[index]?.data),
   );
 }

@@ -43,12 +43,12 @@ export class Queries {
   /** Whether predicates receive proxies instead of the real values, so that comparisons by identity are unreliable. */
   readonly hasStandIns: boolean = false;
   readonly #columns: QueriedColumns;
-  readonly #known = new Map<string, Query>();
+  readonly #queriesByKey = new Map<string, Query>();
   /**
    * Caches the most frequent queries, which read a whole column. Index 0 is for a state, and index 1 for its successor.
    */
-  readonly #wholes: readonly [Query[], Query[]] = [[], []];
-  readonly #abouts: readonly [ProcessQueries, ProcessQueries] = [new Map(), new Map()];
+  readonly #columnQueries: readonly [Query[], Query[]] = [[], []];
+  readonly #processQueryCache: readonly [ProcessQueries, ProcessQueries] = [new Map(), new Map()];
   readonly #families: readonly number[];
   /** The name of each column, for descriptions of queries. */
   readonly #names: readonly string[];
@@ -71,19 +71,19 @@ export class Queries {
    * see model/system/compared-states.ts.
    */
   view(view: StateView, side: 0 | 1, onQuery: QueryListener): View {
-    let listed: readonly ProcessView[] | undefined;
+    let allProcesses: readonly ProcessView[] | undefined;
     return new RecordingView(view, this.#columns, {
-      column: (column) => onQuery(this.whole(side, column)),
+      column: (column) => onQuery(this.columnQuery(side, column)),
       messages: () => {
         this.sawMessages = true;
         onQuery(undefined);
       },
       processes: () => {
         // Family instances are created at run time, so listing the processes reads the whole state of their nodes.
-        for (const index of this.#families) onQuery(this.whole(side, index));
+        for (const index of this.#families) onQuery(this.columnQuery(side, index));
         // Predicates can compare processes by identity, so there is one object for each.
-        listed ??= view.all.map((process) => this.process(process, side, onQuery));
-        return listed;
+        allProcesses ??= view.all.map((process) => this.process(process, side, onQuery));
+        return allProcesses;
       },
     });
   }
@@ -95,10 +95,10 @@ export class Queries {
   }
 
   /** The query that returns the column's value. */
-  whole(side: 0 | 1, column: number): Query {
-    const known = this.#wholes[side];
-    known[column] ??= this.find(side, column, this.#names[column] as string, (value) => value);
-    return known[column];
+  columnQuery(side: 0 | 1, column: number): Query {
+    const cached = this.#columnQueries[side];
+    cached[column] ??= this.find(side, column, this.#names[column] as string, (value) => value);
+    return cached[column];
   }
 
   /** The cached queries on a process, by kind and then by state path or tag. */
@@ -106,12 +106,12 @@ export class Queries {
     side: 0 | 1,
     { address }: ProcessView,
   ): Readonly<Record<ProcessQueryKind, Map<string, Query>>> {
-    let known = this.#abouts[side].get(address);
-    if (known === undefined) {
-      known = { up: new Map(), in: new Map(), hasTag: new Map() };
-      this.#abouts[side].set(address, known);
+    let cached = this.#processQueryCache[side].get(address);
+    if (cached === undefined) {
+      cached = { up: new Map(), in: new Map(), hasTag: new Map() };
+      this.#processQueryCache[side].set(address, cached);
     }
-    return known;
+    return cached;
   }
 
   /** A view of a process that reports each access. Most accesses query the whole node. */
@@ -119,24 +119,26 @@ export class Queries {
     const column = this.#columns.instance.node(process.node).index;
     const record = (kind?: ProcessQueryKind, name = ''): void =>
       onQuery(
-        kind === undefined ? this.whole(side, column) : this.#about(process, side, kind, name),
+        kind === undefined
+          ? this.columnQuery(side, column)
+          : this.#processQuery(process, side, kind, name),
       );
     return new Proxy(process, new ProcessReads(record));
   }
 
   /** The query whether a process is up, is in a state, or has a tag. */
-  #about(process: ProcessView, side: 0 | 1, kind: ProcessQueryKind, name: string): Query {
+  #processQuery(process: ProcessView, side: 0 | 1, kind: ProcessQueryKind, name: string): Query {
     const { instance, moves } = this.#columns;
     const { address } = process;
-    const cached = this.#abouts[side].get(address)?.[kind].get(name);
+    const cached = this.#processQueryCache[side].get(address)?.[kind].get(name);
     if (cached !== undefined) return cached;
     const definition = instance.node(process.node);
     const column = definition.index;
     const position = definition.processes.findIndex((one) => one.address === address);
     // Family instances are created at run time, so this one may not exist in other states of the node.
-    if (position < 0) return this.whole(side, column);
-    const what = kind === 'up' ? kind : `${kind} ${name}`;
-    const query = this.find(side, column, `${address} ${what}`, (value) => {
+    if (position < 0) return this.columnQuery(side, column);
+    const queryText = kind === 'up' ? kind : `${kind} ${name}`;
+    const query = this.find(side, column, `${address} ${queryText}`, (value) => {
       const view = viewsOf(definition, moves.node(column, value)).declared[position] as ProcessView;
       return (kind === 'up' ? view.up : view[kind](name)) ? 1 : 0;
     });
@@ -151,10 +153,10 @@ export class Queries {
     compute: (value: number) => number,
   ): Query {
     const key = `${side} ${column} ${text}`;
-    let query = this.#known.get(key);
+    let query = this.#queriesByKey.get(key);
     if (query === undefined) {
       query = new Query(side, column, text, compute);
-      this.#known.set(key, query);
+      this.#queriesByKey.set(key, query);
     }
     return query;
   }

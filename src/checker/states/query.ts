@@ -6,7 +6,7 @@ export class Query {
   /** A human-readable description. */
   readonly text: string;
   readonly #compute: (value: number) => number;
-  readonly #known: (number | undefined)[] = [];
+  readonly #cache: (number | undefined)[] = [];
 
   constructor(side: 0 | 1, column: number, text: string, result: (value: number) => number) {
     this.side = side;
@@ -17,10 +17,10 @@ export class Query {
 
   /** The result for a column value, as a small integer. */
   of(value: number): number {
-    let result = this.#known[value];
+    let result = this.#cache[value];
     if (result === undefined) {
       result = this.#compute(value);
-      this.#known[value] = result;
+      this.#cache[value] = result;
     }
     return result;
   }

@@ -42,9 +42,9 @@ export function isOneCopyEnough(
   if (network.order !== 'unordered' || !scope.duplication || timing === 'timed') return false;
   if (sawMessages || system.constraint !== undefined || system.boundary !== undefined) return false;
   if (scope.loss && network.reliable.length === 0) return true;
-  const isOfSteps = ({ kind }: SearchOutcome['verdicts'][number]): boolean =>
+  const dependsOnSteps = ({ kind }: SearchOutcome['verdicts'][number]): boolean =>
     timing === 'asynchronous' && ['invariant', 'transition', 'reachable'].includes(kind);
-  return verdicts.every((one) => one.verdict !== 'violated' || isOfSteps(one));
+  return verdicts.every((one) => one.verdict !== 'violated' || dependsOnSteps(one));
 }
 
 /** Whether `without` treats a delivery that keeps a copy differently from the same delivery without a copy. */

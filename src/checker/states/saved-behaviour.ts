@@ -16,22 +16,22 @@ import type { SystemSpace } from './system-space.ts';
 /** A digest of every node state, message and observer state, and of every cached step between them. */
 export function digestOfMoves(moves: Moves): string {
   const digest = new Digest();
-  const ofMove = ({ next, sends, marks, armed }: Move): string =>
+  const moveKey = ({ next, sends, marks, armed }: Move): string =>
     `${next} ${sends} ${marks} ${armed}`;
-  const ofActing = ({ whole, interrupted }: ActingMove): string =>
-    [whole, ...interrupted].map(ofMove).join(';');
+  const actingKey = ({ whole, interrupted }: ActingMove): string =>
+    [whole, ...interrupted].map(moveKey).join(';');
   for (const { index } of moves.instance.nodes)
-    for (let state = 0; state < moves.statesOf(index); state++) {
+    for (let state = 0; state < moves.stateCountOf(index); state++) {
       digest.text(nodeKey(moves.node(index, state)));
-      const { local, deliveries } = moves.known(index, state);
+      const { local, deliveries } = moves.cachedMoves(index, state);
       if (local !== undefined) {
         const { steps, operations, lostForces, failedWrites, restarts, expirations } = local;
         for (const list of [steps, operations, lostForces, failedWrites, restarts])
-          digest.text(list.map(ofActing).join('|'));
-        for (const { move, suspects } of expirations) digest.text(`${ofActing(move)} ${suspects}`);
+          digest.text(list.map(actingKey).join('|'));
+        for (const { move, suspects } of expirations) digest.text(`${actingKey(move)} ${suspects}`);
       }
       deliveries.forEach((list = [], envelope) => {
-        for (const move of list) digest.text(`${envelope} ${ofActing(move)}`);
+        for (const move of list) digest.text(`${envelope} ${actingKey(move)}`);
       });
     }
   for (const envelope of moves.envelopes) digest.text(envelopeKey(envelope));
@@ -53,7 +53,7 @@ export type SavedEvaluations =
   | null;
 
 export function savedStepEvaluations({ columns }: SystemSpace): SavedEvaluations {
-  const all = columns.evaluations.filter(({ isOfSteps }) => isOfSteps);
+  const all = columns.evaluations.filter(({ isStepPredicate: isOfSteps }) => isOfSteps);
   const hasTrees = all.every(
     ({ isComplete, entries }) => isComplete && entries.every(({ reads }) => reads !== undefined),
   );
@@ -74,7 +74,7 @@ export function verifyStepEvaluations(
 ): boolean {
   if (saved === null) return false;
   for (const [position, evaluations] of columns.evaluations
-    .filter(({ isOfSteps }) => isOfSteps)
+    .filter(({ isStepPredicate: isOfSteps }) => isOfSteps)
     .entries()) {
     const entries = (saved[position]?.steps ?? []).map(([from, to]): Evaluation => {
       const [before, after] = [Int32Array.from(from), Int32Array.from(to)];

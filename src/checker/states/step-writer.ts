@@ -35,7 +35,7 @@ export class StepWriter {
   begin(index: number, visit: SuccessorVisitor<Decisions>): void {
     this.#index = index;
     this.#visit = visit;
-    this.alone();
+    this.clearExtraUpdate();
   }
 
   /** Sets an extra column update to apply with each of the next moves, such as removing a message from its link. */
@@ -45,18 +45,18 @@ export class StepWriter {
   }
 
   /** Cancels the extra column update that {@link before} set. */
-  alone(): void {
+  clearExtraUpdate(): void {
     this.#column = noColumn;
   }
 
   /** Writes a move, and also each variant that a crash interrupts if the scope allows a crash. */
-  act(node: number, { whole, interrupted }: ActingMove): void {
-    this.take(node, whole);
+  writeWithCrashes(node: number, { whole, interrupted }: ActingMove): void {
+    this.writeMove(node, whole);
     if (!this.mayCrash) return;
-    for (const cutShort of interrupted) this.take(node, cutShort, true);
+    for (const interruptedMove of interrupted) this.writeMove(node, interruptedMove, true);
   }
 
-  take(node: number, move: Move, isCutShort = false): void {
+  writeMove(node: number, move: Move, isInterrupted = false): void {
     const rows = this.#rows;
     rows.reset();
     if (this.#column !== noColumn) rows.set(this.#column, this.#value);
@@ -68,9 +68,9 @@ export class StepWriter {
       const { observed, history, moves } = this.#columns;
       rows.set(observed, moves.observedStates.observe(rows.get(observed), move.marks));
       if (history !== undefined)
-        rows.set(history, moves.observedStates.follow(rows.get(history), move.marks));
+        rows.set(history, moves.observedStates.historyAfter(rows.get(history), move.marks));
     }
-    if (isCutShort) this.#count('crashes');
+    if (isInterrupted) this.#count('crashes');
     if (move.fault !== undefined) this.#count(move.fault);
     const { times: timed, ages } = this.#columns;
     if (timed === undefined) return this.emit(move.label);
@@ -104,7 +104,7 @@ export class StepWriter {
 
   #count(fault: keyof FaultCount): void {
     const { faults, digits } = this.#columns;
-    this.#rows.set(faults, digits.plus(this.#rows.get(faults), fault));
+    this.#rows.set(faults, digits.increment(this.#rows.get(faults), fault));
   }
 
   /** Adds the current row and reports the step. */
@@ -113,7 +113,7 @@ export class StepWriter {
     this.#symmetry?.note();
     // The step changed nothing, so it is a self-loop.
     if (!rows.changed) return this.#visit(this.#index, false, label);
-    this.#symmetry?.settle();
+    this.#symmetry?.canonicalize();
     const added = rows.add();
     if (added < 0) this.#visit(-1 - added, false, label);
     else this.#visit(this.outside(added) ?? added, true, label);

@@ -53,7 +53,7 @@ export interface SpaceOptions {
 }
 
 /** The size of the cache of state views, a power of two. Consecutive steps often share their source or target. */
-const recentViews = 1 << 8;
+const viewCacheSize = 1 << 8;
 
 export class SystemSpace implements Space<Decisions, Cursor> {
   readonly moves: Moves;
@@ -61,7 +61,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   readonly columns: Columns;
   readonly #instance: Instance;
   readonly #scope: FullScope;
-  readonly #beginning: StartingPoint | undefined;
+  readonly #startingPoint: StartingPoint | undefined;
   readonly #rows: Rows;
   readonly #writer: StepWriter;
   readonly #expansion: Expansion;
@@ -71,7 +71,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   #mergedAtStart = false;
   /** The cached views and their state indices, keyed by the low bits of the index. */
   readonly #views: StateView[] = [];
-  readonly #viewed = new Int32Array(recentViews).fill(-1);
+  readonly #viewIndices = new Int32Array(viewCacheSize).fill(-1);
 
   readonly symmetry: SpaceSymmetry | undefined;
   readonly again: Space<Decisions, Cursor>['again'];
@@ -80,7 +80,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     const { scope, timing, reduce, store, order, names, beginning, times } = options;
     this.#instance = instance;
     this.#scope = scope;
-    this.#beginning = beginning;
+    this.#startingPoint = beginning;
     const symmetric = names && new SymmetricMoves(instance, scope, names);
     this.moves = symmetric ?? times?.moves ?? new Moves(instance, scope);
     this.moves.limitsQueues = timing === 'asynchronous';
@@ -92,8 +92,12 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     if (symmetric !== undefined && names !== undefined && rows instanceof PackedRows)
       this.symmetry = new SpaceSymmetry(this.columns, symmetric, rows, names.symmetry);
     this.#writer = new StepWriter(this.columns, rows, this.symmetry);
-    const dominated = reduce && hasDominatedSteps(instance, { scope, timing });
-    this.#expansion = new Expansion(this.columns, rows, this.#writer, { scope, timing, dominated });
+    const skipsDominated = reduce && hasDominatedSteps(instance, { scope, timing });
+    this.#expansion = new Expansion(this.columns, rows, this.#writer, {
+      scope,
+      timing,
+      dominated: skipsDominated,
+    });
     if (store === 'exact')
       this.again = (index, visit) => {
         rows.loadValues(index, rows.values(index));
@@ -106,8 +110,8 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   }
 
   begin(found: (index: number) => void): number {
-    if (this.#beginning !== undefined) {
-      const { state, past, merged } = this.#beginning;
+    if (this.#startingPoint !== undefined) {
+      const { state, past, merged } = this.#startingPoint;
       this.#mergedAtStart = merged;
       return this.#beginIn(state, past.start, found);
     }
@@ -149,7 +153,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
       const [first] = envelopes;
       if (first === undefined) continue;
       const { column, contents } = this.columns.linkOf(first);
-      rows.set(column, contents.holding(envelopes.map((one) => contents.messageOf(one))));
+      rows.set(column, contents.intern(envelopes.map((one) => contents.messageOf(one))));
     }
     let generated = 0;
     for (const first of times?.first(state.nodes) ?? [[]]) {
@@ -206,12 +210,12 @@ export class SystemSpace implements Space<Decisions, Cursor> {
 
   /** The state with that index, as predicates see it. */
   stateView(index: number): StateView {
-    const at = index & (recentViews - 1);
-    const recent = this.#views[at];
-    if (recent !== undefined && this.#viewed[at] === index) return recent;
+    const at = index & (viewCacheSize - 1);
+    const cached = this.#views[at];
+    if (cached !== undefined && this.#viewIndices[at] === index) return cached;
     const view = new StateView(this.#instance, this.columns.state(this.#rows.values(index)));
     this.#views[at] = view;
-    this.#viewed[at] = index;
+    this.#viewIndices[at] = index;
     return view;
   }
 
@@ -237,12 +241,12 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   /** Under symmetry reduction: a concrete path through these orbits. */
   walk(
     orbits: readonly number[],
-    shows?: (before: Cursor, after: Cursor) => boolean,
+    isWitnessStep?: (before: Cursor, after: Cursor) => boolean,
   ): Walk<Decisions> | undefined {
     return this.symmetry?.walk(
       orbits,
       (index, visit) => this.#expansion.write(index, visit),
-      shows,
+      isWitnessStep,
     );
   }
 

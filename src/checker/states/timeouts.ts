@@ -35,23 +35,24 @@ export class Timeouts {
         (this.#isDue(state, node, suspects) ? due : others).push([node, move]);
     if (hasOperations || others.length === 0) return due;
     if (due.some(([node, { whole }]) => this.#hasEffect(state, node, whole))) return due;
-    const renewed = new Set(
+    const restartedTimers = new Set(
       due.flatMap(([, { whole }]) =>
         this.#deliveriesOf(state, whole.sends).flatMap(({ move }) => move.armed),
       ),
     );
     const late = others.filter(([, { whole }]) => {
       const { process, timer } = whole.label[0] as Fire;
-      return !renewed.has(timerKey(process, timer));
+      return !restartedTimers.has(timerKey(process, timer));
     });
     return [...due, ...late];
   }
 
   /** Whether the restart of a crashed node must wait, because a peer's timeout has yet to detect the failure. */
-  isAwaited({ now, locals }: TimeoutState, down: number): boolean {
+  isAwaited({ now, locals }: TimeoutState, crashedNode: number): boolean {
     return locals.some(({ expirations }, node) =>
       expirations.some(
-        ({ move, suspects }) => suspects?.includes(down) === true && move.whole.next !== now[node],
+        ({ move, suspects }) =>
+          suspects?.includes(crashedNode) === true && move.whole.next !== now[node],
       ),
     );
   }

@@ -47,7 +47,7 @@ export class CanonicalRows {
   }
 
   /** Replaces the row under construction by its canonical form. Call `note` first. */
-  settle(): void {
+  canonicalize(): void {
     const rows = this.#rows;
     const form = this.of(this.reached);
     if (this.#isUnchanged) return;
@@ -62,17 +62,17 @@ export class CanonicalRows {
     let ties: readonly number[] = noTies;
     let first = 0;
     for (const { members, firstTransposition } of this.#sets) {
-      for (let place = 0; place < members; place++)
-        this.#signatures[first + place] = this.#action.signature(
+      for (let position = 0; position < members; position++)
+        this.#signatures[first + position] = this.#action.signature(
           this.#form,
           this.#rows.columns,
-          first + place,
+          first + position,
         );
-      const own = this.#sort(first, members, firstTransposition);
-      if (own.length > 0) ties = [...ties, ...own];
+      const setTies = this.#sort(first, members, firstTransposition);
+      if (setTies.length > 0) ties = [...ties, ...setTies];
       first += members;
     }
-    if (ties.some((tie) => this.#changes(tie))) this.#takeLeast(ties);
+    if (ties.some((tie) => this.#changes(tie))) this.#selectLeast(ties);
     return this.#form;
   }
 
@@ -80,25 +80,25 @@ export class CanonicalRows {
   #sort(first: number, members: number, transposition: number): readonly number[] {
     const signatures = this.#signatures;
     for (let end = 1; end < members; end++)
-      for (let place = end; place > 0; place--) {
-        const [one, other] = [first + place - 1, first + place];
+      for (let position = end; position > 0; position--) {
+        const [one, other] = [first + position - 1, first + position];
         const before = signatures[one] as number;
         const after = signatures[other] as number;
         if (before <= after) break;
-        this.#exchange(transposition + place - 1);
+        this.#swap(transposition + position - 1);
         signatures[one] = after;
         signatures[other] = before;
       }
     let ties: number[] | undefined;
-    for (let place = 1; place < members; place++)
-      if (signatures[first + place - 1] === signatures[first + place]) {
+    for (let position = 1; position < members; position++)
+      if (signatures[first + position - 1] === signatures[first + position]) {
         ties ??= [];
-        ties.push(transposition + place - 1);
+        ties.push(transposition + position - 1);
       }
     return ties ?? noTies;
   }
 
-  #exchange(transposition: number): void {
+  #swap(transposition: number): void {
     this.#action.apply(transposition, this.#form, this.#rows.columns, this.#spare);
     const form = this.#form;
     this.#form = this.#spare;
@@ -114,7 +114,7 @@ export class CanonicalRows {
   /**
    * Sets the canonical form to the lexicographically least row among the permutations of nodes with equal signatures.
    */
-  #takeLeast(ties: readonly number[]): void {
+  #selectLeast(ties: readonly number[]): void {
     this.#isUnchanged = false;
     for (const [version] of this.versions([this.#form.slice()], undefined, ties))
       if (isLess(version as Int32Array, this.#form)) this.#form.set(version as Int32Array);

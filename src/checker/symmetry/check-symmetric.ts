@@ -16,8 +16,10 @@ export function symmetryOf(
 ): SymmetricSets {
   const { system, parameters } = instance;
   const { symmetry } = system;
-  const reject = (why: string): UserError =>
-    new UserError(`"${system.name}" cannot use symmetry reduction: ${why}, or leave out symmetry`);
+  const reject = (reason: string): UserError =>
+    new UserError(
+      `"${system.name}" cannot use symmetry reduction: ${reason}, or leave out symmetry`,
+    );
   if (symmetry === undefined)
     throw reject(
       'it declares none; add `symmetry: () => [[...]]` with the sets of interchangeable nodes',
@@ -56,18 +58,18 @@ export function symmetryOf(
  * Throws unless all nodes of a symmetric set host the same processes. Their behaviour is compared during the search.
  */
 function validateSameProcesses(instance: Instance, members: readonly string[]): void {
-  const hosted = (id: string): string => {
+  const processSignature = (id: string): string => {
     const { processes, families } = instance.node(id);
     return [...processes, ...families.values()]
       .map(({ name, process }) => `${name === id ? '' : `${name}: `}${process.machine.id}`)
       .join(', ');
   };
   const [first, ...others] = members as readonly [string, ...string[]];
-  const unlike = others.find((id) => hosted(id) !== hosted(first));
-  if (unlike !== undefined)
+  const mismatch = others.find((id) => processSignature(id) !== processSignature(first));
+  if (mismatch !== undefined)
     throw new UserError(
-      `"${instance.system.name}" is not symmetric in ${first} and ${unlike}: the first runs ${hosted(first)}, ` +
-        `the second ${hosted(unlike)}; declare only nodes that are interchangeable`,
+      `"${instance.system.name}" is not symmetric in ${first} and ${mismatch}: the first runs ${processSignature(first)}, ` +
+        `the second ${processSignature(mismatch)}; declare only nodes that are interchangeable`,
     );
 }
 
@@ -93,7 +95,7 @@ export function withInterruptionsCompared<
 >(
   system: string,
   properties: readonly Property<never>[],
-  runSearch: (cuts: InterruptedSteps) => R,
+  runSearch: (interruptions: InterruptedSteps) => R,
 ): R {
   if (!properties.some((one) => one.kind === 'alwaysPossible' && one.without !== undefined))
     return runSearch('taken');
@@ -103,10 +105,10 @@ export function withInterruptionsCompared<
   const lenient = runSearch('taken');
   if (!lenient.hasAddedPrefixes) return lenient;
   const stillViolated = violatedAlwaysPossible(lenient.result);
-  const unsure = violated.find((name) => !stillViolated.includes(name));
-  if (unsure !== undefined)
+  const undecided = violated.find((name) => !stillViolated.includes(name));
+  if (undecided !== undefined)
     throw new UserError(
-      `"${system}" cannot use symmetry reduction: whether property "${unsure}" holds depends on a crash between two messages to different nodes; check it without symmetry`,
+      `"${system}" cannot use symmetry reduction: whether property "${undecided}" holds depends on a crash between two messages to different nodes; check it without symmetry`,
     );
   return lenient;
 }

@@ -14,10 +14,10 @@ export function describeNode(id: string, { up, running }: NodeState): string {
   return running
     .map(({ address, state: { snapshot } }) => {
       const context = canonical(snapshot.context);
-      const shown =
+      const truncated =
         context.length > maxContextLength ? `${context.slice(0, maxContextLength)} ..` : context;
       const value = describeValue(snapshot.value);
-      return [address, 'is', value, shown === '{}' ? '' : shown]
+      return [address, 'is', value, truncated === '{}' ? '' : truncated]
         .filter((word) => word !== '')
         .join(' ');
     })

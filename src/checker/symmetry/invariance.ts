@@ -22,15 +22,15 @@ class RecordingCursor implements Cursor {
   readonly history = emptyHistory;
   sawAll = false;
   readonly #cursor: Cursor;
-  readonly #noted: Set<number>;
+  readonly #readColumns: Set<number>;
 
-  constructor(cursor: Cursor, noted: Set<number>) {
+  constructor(cursor: Cursor, readColumns: Set<number>) {
     this.#cursor = cursor;
-    this.#noted = noted;
+    this.#readColumns = readColumns;
   }
 
   read(column: number): number {
-    this.#noted.add(column);
+    this.#readColumns.add(column);
     return this.#cursor.read(column);
   }
 
@@ -70,14 +70,14 @@ export class InvarianceChecker {
     const { name } = property;
     return withPredicates<Cursor, Cursor>(property, {
       ofState: (predicate) => {
-        const same = this.#compared(name, 1, ([state]) => predicate(state as Cursor));
-        return (state) => same([state]);
+        const checked = this.#withOrbitCheck(name, 1, ([state]) => predicate(state as Cursor));
+        return (state) => checked([state]);
       },
       ofStep: (predicate) => {
-        const same = this.#compared(name, 2, ([before, after]) =>
+        const checked = this.#withOrbitCheck(name, 2, ([before, after]) =>
           predicate(before as Cursor, after as Cursor),
         );
-        return (before, after) => same([before, after]);
+        return (before, after) => checked([before, after]);
       },
     });
   }
@@ -85,19 +85,19 @@ export class InvarianceChecker {
   /** Throws if a bound of the system distinguishes the states of an orbit. */
   bound<T>(values: Int32Array, boundOf: (values: Int32Array) => T): T {
     const bound = boundOf(values);
-    for (const version of this.#rows.versions([this.#widened(values)]))
+    for (const version of this.#rows.versions([this.#widen(values)]))
       if (boundOf(version[0] as Int32Array) !== bound)
-        throw this.#distinguished('its constraint or boundary', [values], version);
+        throw this.#asymmetryError('its constraint or boundary', [values], version);
     return bound;
   }
 
-  #widened(values: Int32Array): Int32Array {
+  #widen(values: Int32Array): Int32Array {
     const row = new Int32Array(this.#width);
     row.set(values);
     return row;
   }
 
-  #compared(
+  #withOrbitCheck(
     name: string,
     sides: 1 | 2,
     predicate: (states: readonly Cursor[]) => boolean,
@@ -108,13 +108,13 @@ export class InvarianceChecker {
       width: this.#width,
       peers: this.#peers,
       distinguished: (originals, version) =>
-        this.#distinguished(`property "${name}"`, originals, version),
+        this.#asymmetryError(`property "${name}"`, originals, version),
     });
-    return (states) => compared.answer(states);
+    return (states) => compared.evaluate(states);
   }
 
-  #distinguished(
-    what: string,
+  #asymmetryError(
+    subject: string,
     originals: readonly Int32Array[],
     version: readonly Int32Array[],
   ): UserError {
@@ -128,7 +128,7 @@ export class InvarianceChecker {
         })
         .join(', ');
     return new UserError(
-      `"${this.#instance.system.name}" is not symmetric in ${describeSets(this.#sets.sets)}: ${what} gives one result where ${describe(originals[at])}, and another with the names swapped, where ${describe(version[at])}; make it treat all of them alike, or check it without symmetry`,
+      `"${this.#instance.system.name}" is not symmetric in ${describeSets(this.#sets.sets)}: ${subject} gives one result where ${describe(originals[at])}, and another with the names swapped, where ${describe(version[at])}; make it treat all of them alike, or check it without symmetry`,
     );
   }
 }
@@ -148,49 +148,49 @@ interface ComparisonContext {
 /** A predicate over a state or a step, evaluated on the whole orbit. */
 class ComparedPredicate {
   readonly #predicate: (states: readonly Cursor[]) => boolean;
-  readonly #comparing: ComparisonContext;
+  readonly #context: ComparisonContext;
   /** For the states before and after a step: the columns read so far, and their closure under the permutations. */
-  readonly #noted: readonly Set<number>[];
-  #relevant: readonly (readonly number[])[];
+  readonly #readColumns: readonly Set<number>[];
+  #relevantColumns: readonly (readonly number[])[];
   #count = 0;
   /** The cache keys of the states whose orbits have already been checked. */
-  readonly #done = new Set<string | number>();
+  readonly #checkedKeys = new Set<string | number>();
   /** Whether the predicate is uncached: it has no decision tree, and reads whole states on each call. */
   #isUncached = false;
 
   constructor(
     predicate: (states: readonly Cursor[]) => boolean,
     sides: 1 | 2,
-    comparing: ComparisonContext,
+    context: ComparisonContext,
   ) {
     this.#predicate = predicate;
-    this.#comparing = comparing;
-    this.#noted = Array.from({ length: sides }, () => new Set());
-    this.#relevant = this.#noted.map(() => []);
+    this.#context = context;
+    this.#readColumns = Array.from({ length: sides }, () => new Set());
+    this.#relevantColumns = this.#readColumns.map(() => []);
   }
 
-  answer(states: readonly Cursor[]): boolean {
-    const answer = this.#predicate(states);
-    if (!this.#isUncached && this.#done.has(this.#keyOfStates(states))) return answer;
-    const { width } = this.#comparing;
+  evaluate(states: readonly Cursor[]): boolean {
+    const result = this.#predicate(states);
+    if (!this.#isUncached && this.#checkedKeys.has(this.#keyOfStates(states))) return result;
+    const { width } = this.#context;
     const originals = states.map((state) =>
       Int32Array.from({ length: width }, (_, column) => state.read(column)),
     );
-    for (let learnt = 0; ; ) {
+    for (let retries = 0; ; ) {
       const versions = this.#versions(originals);
-      const sawAll = this.#compare(versions, answer);
-      if (this.#isUncached) return answer;
-      const read = this.#noted.reduce((sum, { size }) => sum + size, 0);
+      const sawAll = this.#compare(versions, result);
+      if (this.#isUncached) return result;
+      const read = this.#readColumns.reduce((sum, { size }) => sum + size, 0);
       if (read !== this.#count) {
         // The predicate has read a new column, so the cache keys change and the cache is cleared.
         this.#count = read;
-        this.#relevant = this.#noted.map((columns) => this.#exchangeable(columns));
-        this.#done.clear();
+        this.#relevantColumns = this.#readColumns.map((columns) => this.#reachableColumns(columns));
+        this.#checkedKeys.clear();
       } else if (!sawAll) {
         // The other states of the orbit were just compared with this one, so mark them as checked.
-        for (const version of versions) this.#done.add(this.#keyOfRows(version));
-        return answer;
-      } else if (++learnt > 1) {
+        for (const version of versions) this.#checkedKeys.add(this.#keyOfRows(version));
+        return result;
+      } else if (++retries > 1) {
         // A cached predicate reads a whole state only on its first miss, so this predicate is not cached.
         this.#isUncached = true;
       }
@@ -199,23 +199,26 @@ class ComparedPredicate {
 
   /** The states, followed by those of their permutations that differ in a column that the predicate reads. */
   #versions(originals: readonly Int32Array[]): readonly (readonly Int32Array[])[] {
-    return this.#comparing.rows.versions(
+    return this.#context.rows.versions(
       originals,
       this.#isUncached ? undefined : (version) => `${this.#keyOfRows(version)}`,
     );
   }
 
   /** Throws if the predicate's result differs on a permuted state. Returns whether it read any of them in full. */
-  #compare(versions: readonly (readonly Int32Array[])[], answer: boolean): boolean {
-    const { columns, distinguished } = this.#comparing;
+  #compare(versions: readonly (readonly Int32Array[])[], result: boolean): boolean {
+    const { columns, distinguished } = this.#context;
     let sawAll = false;
     for (const version of versions) {
       const cursors = version.map(
         (values, side) =>
-          new RecordingCursor(new ValuesCursor(columns, values), this.#noted[side] as Set<number>),
+          new RecordingCursor(
+            new ValuesCursor(columns, values),
+            this.#readColumns[side] as Set<number>,
+          ),
       );
       pollBudget(8);
-      if (this.#predicate(cursors) !== answer)
+      if (this.#predicate(cursors) !== result)
         throw distinguished(versions[0] as readonly Int32Array[], version);
       for (const cursor of cursors) sawAll ||= cursor.sawAll;
     }
@@ -232,21 +235,21 @@ class ComparedPredicate {
 
   /** The cache key: the values that the predicate reads. */
   #key(sides: number, read: (side: number, column: number) => number): string | number {
-    const [only, another] = this.#relevant[0] as readonly number[];
+    const [only, second] = this.#relevantColumns[0] as readonly number[];
     // Most predicates read only the observer's state, and a number is a faster key than a string.
-    if (sides === 1 && only !== undefined && another === undefined) return read(0, only);
+    if (sides === 1 && only !== undefined && second === undefined) return read(0, only);
     let key = '';
     for (let side = 0; side < sides; side++)
-      for (const column of this.#relevant[side] as readonly number[])
+      for (const column of this.#relevantColumns[side] as readonly number[])
         key += `${read(side, column)},`;
     return key;
   }
 
   /** All columns that a permutation can map to one of these. */
-  #exchangeable(columns: ReadonlySet<number>): readonly number[] {
+  #reachableColumns(columns: ReadonlySet<number>): readonly number[] {
     const all = new Set<number>();
     for (const column of columns)
-      for (const peer of this.#comparing.peers[column] ?? [column]) all.add(peer);
+      for (const peer of this.#context.peers[column] ?? [column]) all.add(peer);
     return [...all].sort((a, b) => a - b);
   }
 }

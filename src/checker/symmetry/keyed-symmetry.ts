@@ -23,7 +23,7 @@ export class KeyedSymmetry {
   readonly #system: AnyTransitionSystem;
   readonly #parameters: Readonly<Record<string, unknown>>;
   readonly #sets: SymmetricSets;
-  readonly #versions: PermutedStates;
+  readonly #permutedStates: PermutedStates;
 
   constructor(
     system: AnyTransitionSystem,
@@ -33,11 +33,11 @@ export class KeyedSymmetry {
     this.#system = system;
     this.#parameters = parameters;
     this.#sets = sets;
-    this.#versions = new PermutedStates(system, parameters, sets);
+    this.#permutedStates = new PermutedStates(system, parameters, sets);
   }
 
   space(): KeyedSpace {
-    const versions = this.#versions;
+    const versions = this.#permutedStates;
     /**
      * Maps the id of each orbit's representative to the orbit's index in the search; only for orbits within the bounds.
      */
@@ -45,12 +45,12 @@ export class KeyedSymmetry {
     /** The id of each orbit's representative, by orbit index. */
     const orbits: number[] = [];
     const starts: { readonly state: unknown; readonly orbit: number }[] = [];
-    let arrived: unknown;
+    let lastReached: unknown;
     /** The index of a state's orbit, or the bound that it violates. */
-    const place = (version: number): { readonly index: number; readonly isNew: boolean } => {
+    const internOrbit = (version: number): { readonly index: number; readonly isNew: boolean } => {
       const { least } = versions.orbitOf(version);
-      const known = indices.get(least);
-      if (known !== undefined) return { index: known, isNew: false };
+      const existing = indices.get(least);
+      if (existing !== undefined) return { index: existing, isNew: false };
       const outside = this.#sameForAll('its constraint or boundary', [least], ([one]) =>
         this.#boundOf(one),
       );
@@ -69,7 +69,7 @@ export class KeyedSymmetry {
         this.#compareInitial(initial);
         let generated = 0;
         for (const state of initial) {
-          const { index, isNew } = place(versions.numberOf(state));
+          const { index, isNew } = internOrbit(versions.numberOf(state));
           if (index !== outsideBoundary) generated++;
           if (index >= 0) starts.push({ state, orbit: index });
           if (isNew) found(index);
@@ -78,28 +78,28 @@ export class KeyedSymmetry {
       },
       expand: (source, visit) => {
         for (const { successor, version } of this.#comparedSteps(orbits[source] as number)) {
-          const { index, isNew } = place(version);
-          arrived = versions.states[version];
+          const { index, isNew } = internOrbit(version);
+          lastReached = versions.states[version];
           visit(index, isNew, successor);
         }
-        versions.expanded(orbits[source] as number);
+        versions.markExpanded(orbits[source] as number);
       },
       audit: (generated) => versions.audit.run(generated),
       representations: versions.audit,
       view: stateOf,
-      reached: () => arrived,
+      reached: () => lastReached,
       labels: () => {
         throw new Error('invariant broken: an orbit has no labels');
       },
-      walk: (path, shows) => {
+      walk: (path, isWitnessStep) => {
         const from = starts.findIndex(({ orbit }) => orbit === path[0]);
         let state = starts[from]?.state;
         const steps = path.slice(1).map((orbit, position) => {
           const isLast = position === path.length - 2;
           const step = [...this.#system.next(state, this.#parameters)].find(
             (one) =>
-              place(versions.numberOf(one.state)).index === orbit &&
-              (!isLast || shows === undefined || shows(state, one.state)),
+              internOrbit(versions.numberOf(one.state)).index === orbit &&
+              (!isLast || isWitnessStep === undefined || isWitnessStep(state, one.state)),
           );
           if (step === undefined)
             throw new Error('invariant broken: no path follows this sequence of orbits');
@@ -119,13 +119,13 @@ export class KeyedSymmetry {
       throw new UserError(
         `"${this.#system.name}" cannot use symmetry reduction: property "${name}" is a liveness property, and fairness distinguishes the nodes; check only the other properties, or leave out symmetry`,
       );
-    const what = `property "${name}"`;
-    const number = (state: unknown): number => this.#versions.numberOf(state);
+    const subject = `property "${name}"`;
+    const number = (state: unknown): number => this.#permutedStates.numberOf(state);
     return withPredicates<unknown, unknown>(property, {
       ofState: (predicate) => (state) =>
-        this.#sameForAll(what, [number(state)], ([one]) => predicate(one)),
+        this.#sameForAll(subject, [number(state)], ([one]) => predicate(one)),
       ofStep: (predicate) => (before, after) =>
-        this.#sameForAll(what, [number(before), number(after)], ([one, other]) =>
+        this.#sameForAll(subject, [number(before), number(after)], ([one, other]) =>
           predicate(one, other),
         ),
     });
@@ -140,31 +140,31 @@ export class KeyedSymmetry {
 
   /** Evaluates a function on a tuple of states, and throws unless its result is the same under every permutation. */
   #sameForAll<T>(
-    what: string,
+    subject: string,
     versions: readonly number[],
     evaluate: (states: readonly unknown[]) => T,
   ): T {
     const statesOf = (numbers: readonly number[]): readonly unknown[] =>
-      numbers.map((number) => this.#versions.states[number]);
+      numbers.map((number) => this.#permutedStates.states[number]);
     const states = statesOf(versions);
     const result = evaluate(states);
-    for (const version of this.#versions.permutedTogether(versions)) {
+    for (const version of this.#permutedStates.permutedTogether(versions)) {
       const permuted = statesOf(version);
       if (evaluate(permuted) !== result)
-        throw this.#distinguished(
-          `${what} gives different results for ${canonical(states)} and ${canonical(permuted)}`,
+        throw this.#asymmetryError(
+          `${subject} gives different results for ${canonical(states)} and ${canonical(permuted)}`,
         );
     }
     return result;
   }
 
   #compareInitial(initial: readonly unknown[]): void {
-    const known = new Set(initial.map((state) => this.#versions.numberOf(state)));
-    for (const start of known) {
-      const { first, end } = this.#versions.orbitOf(start);
+    const initialIds = new Set(initial.map((state) => this.#permutedStates.numberOf(state)));
+    for (const start of initialIds) {
+      const { first, end } = this.#permutedStates.orbitOf(start);
       for (let version = first; version < end; version++)
-        if (!known.has(version))
-          throw this.#distinguished(
+        if (!initialIds.has(version))
+          throw this.#asymmetryError(
             `${this.#textOf(start)} is an initial state but ${this.#textOf(version)} is not`,
           );
     }
@@ -172,26 +172,28 @@ export class KeyedSymmetry {
 
   /** The steps from a state. Throws unless each permutation of the state has the correspondingly permuted steps. */
   #comparedSteps(predicate: number): readonly Step[] {
-    const { first, end } = this.#versions.orbitOf(predicate);
+    const { first, end } = this.#permutedStates.orbitOf(predicate);
     const targets: (readonly number[])[] = [];
     let steps: readonly Step[] = [];
-    for (const version of this.#versions.versionsOf(predicate)) {
+    for (const version of this.#permutedStates.versionsOf(predicate)) {
       const expected = this.#expectedTargets(version, first, targets);
-      const own = [...this.#system.next(this.#versions.states[version], this.#parameters)].map(
-        (successor, place): Step => ({
+      const versionSteps = [
+        ...this.#system.next(this.#permutedStates.states[version], this.#parameters),
+      ].map(
+        (successor, position): Step => ({
           successor,
-          version: this.#versions.idAmong(expected, place, successor.state),
+          version: this.#permutedStates.idAmong(expected, position, successor.state),
         }),
       );
-      targets.push(own.map((step) => step.version));
-      if (version === predicate) steps = own;
+      targets.push(versionSteps.map((step) => step.version));
+      if (version === predicate) steps = versionSteps;
     }
     const sorted = targets.map(multisetKey);
     for (let version = first; version < end; version++)
-      for (const [one, image] of this.#versions.images(version).entries()) {
-        const permuted = this.#permuted(targets[version - first] ?? [], one);
+      for (const [one, image] of this.#permutedStates.images(version).entries()) {
+        const permuted = this.#permute(targets[version - first] ?? [], one);
         if (multisetKey(permuted) === sorted[image - first]) continue;
-        throw this.#distinguished(
+        throw this.#asymmetryError(
           `the steps from ${this.#textOf(image)} do not match those from ${this.#textOf(version)} with the names ` +
             'swapped',
         );
@@ -205,22 +207,22 @@ export class KeyedSymmetry {
     first: number,
     targets: readonly (readonly number[])[],
   ): readonly number[] {
-    const images = this.#versions.images(version);
+    const images = this.#permutedStates.images(version);
     const one = images.findIndex((image) => image < version);
-    return one < 0 ? [] : this.#permuted(targets[(images[one] as number) - first] ?? [], one);
+    return one < 0 ? [] : this.#permute(targets[(images[one] as number) - first] ?? [], one);
   }
 
-  #permuted(versions: readonly number[], transposition: number): readonly number[] {
-    return versions.map((version) => this.#versions.images(version)[transposition] as number);
+  #permute(versions: readonly number[], transposition: number): readonly number[] {
+    return versions.map((version) => this.#permutedStates.images(version)[transposition] as number);
   }
 
   #textOf(version: number): string {
-    return canonical(this.#versions.states[version]);
+    return canonical(this.#permutedStates.states[version]);
   }
 
-  #distinguished(what: string): UserError {
+  #asymmetryError(subject: string): UserError {
     return new UserError(
-      `"${this.#system.name}" is not symmetric in ${this.#sets.sets.map((names) => names.join(', ')).join('; ')}: ${what}; check it without symmetry, or declare only names that are interchangeable`,
+      `"${this.#system.name}" is not symmetric in ${this.#sets.sets.map((names) => names.join(', ')).join('; ')}: ${subject}; check it without symmetry, or declare only names that are interchangeable`,
     );
   }
 }

@@ -14,20 +14,20 @@ export interface Orbit<T> {
  */
 export function orbitOf<T>(
   first: T,
-  keyOf: (thing: T) => string,
-  imagesOf: (thing: T) => readonly T[],
+  keyOf: (value: T) => string,
+  imagesOf: (value: T) => readonly T[],
 ): Orbit<T> {
   const members: T[] = [first];
-  const places = new Map([[keyOf(first), 0]]);
+  const indexByKey = new Map([[keyOf(first), 0]]);
   const images: number[][] = [];
   for (let at = 0; at < members.length; at++) {
     pollBudget();
     images.push(
       imagesOf(members[at] as T).map((image) => {
         const key = keyOf(image);
-        const known = places.get(key);
-        if (known !== undefined) return known;
-        places.set(key, members.length);
+        const existing = indexByKey.get(key);
+        if (existing !== undefined) return existing;
+        indexByKey.set(key, members.length);
         return members.push(image) - 1;
       }),
     );

@@ -30,7 +30,7 @@ export class PermutedStates {
   readonly #expanded = new Set<number>();
   readonly #numbers = new Map<string, number>();
   /** Caches the numbers of state objects that are looked up repeatedly. */
-  readonly #known = new WeakMap<object, number>();
+  readonly #idByObject = new WeakMap<object, number>();
   readonly #orbits: Orbit[] = [];
   /** For each state id, the id of its image under each transposition. */
   readonly #images: (readonly number[])[] = [];
@@ -65,8 +65,8 @@ export class PermutedStates {
   }
 
   numberOf(state: unknown): number {
-    const known = isObject(state) ? this.#known.get(state) : undefined;
-    if (known !== undefined) return known;
+    const cached = isObject(state) ? this.#idByObject.get(state) : undefined;
+    if (cached !== undefined) return cached;
     const key = this.#textOf(state);
     const number = this.#numbers.get(key);
     if (number === undefined) return this.#explore(state, key);
@@ -75,15 +75,15 @@ export class PermutedStates {
   }
 
   /** Records that the orbit of this state has been expanded. */
-  expanded(version: number): void {
+  markExpanded(version: number): void {
     this.#expanded.add(this.orbitOf(version).first);
   }
 
   /** The id of a state. It first tries `candidates[place]`, then the other candidates, before a full lookup. */
-  idAmong(candidates: readonly number[], place: number, state: unknown): number {
-    const likely = candidates[place];
+  idAmong(candidates: readonly number[], position: number, state: unknown): number {
+    const likelyId = candidates[position];
     const isEqual = (one: number): boolean => isEqualData(state, this.states[one]);
-    const found = likely !== undefined && isEqual(likely) ? likely : candidates.find(isEqual);
+    const found = likelyId !== undefined && isEqual(likelyId) ? likelyId : candidates.find(isEqual);
     return found ?? this.numberOf(state);
   }
 
@@ -107,22 +107,22 @@ export class PermutedStates {
 
   /** Yields each image of a tuple of states, with the same permutation applied to all of its states. */
   *permutedTogether(versions: readonly number[]): Generator<readonly number[]> {
-    const [only, another] = versions;
-    if (only !== undefined && another === undefined) {
+    const [only, second] = versions;
+    if (only !== undefined && second === undefined) {
       for (const version of this.versionsOf(only)) yield [version];
       return;
     }
     const found = [versions];
-    const known = new Set([versions.join()]);
+    const cached = new Set([versions.join()]);
     for (const one of found) {
       pollBudget(8);
       yield one;
       const images = one.map((version) => this.images(version));
       for (const transposition of this.#sets.transpositions.keys()) {
-        const image = images.map((ofOne) => ofOne[transposition] as number);
+        const image = images.map((stateImages) => stateImages[transposition] as number);
         const key = image.join();
-        if (known.has(key)) continue;
-        known.add(key);
+        if (cached.has(key)) continue;
+        cached.add(key);
         found.push(image);
       }
     }
@@ -138,25 +138,25 @@ export class PermutedStates {
   #explore(state: unknown, key: string): number {
     const { transpositions, permutations } = this.#sets;
     const members = [{ state, key }];
-    const places = new Map([[key, 0]]);
+    const indexByKey = new Map([[key, 0]]);
     const images: number[][] = [];
     for (const member of members) {
       pollBudget();
       if (members.length > permutations) this.#reject(state, 0);
       images.push(
         transpositions.map((transposition) => {
-          const image = this.#permuted(member.state, transposition);
+          const image = this.#permute(member.state, transposition);
           const text = this.#textOf(image);
-          const known = places.get(text);
-          if (known !== undefined) return known;
-          places.set(text, members.length);
+          const cached = indexByKey.get(text);
+          if (cached !== undefined) return cached;
+          indexByKey.set(text, members.length);
           return members.push({ state: image, key: text }) - 1;
         }),
       );
     }
-    for (const [place, ofMember] of images.entries())
-      for (const [one, image] of ofMember.entries())
-        if (images[image]?.[one] !== place) this.#reject(members[place]?.state, one);
+    for (const [position, memberImages] of images.entries())
+      for (const [one, image] of memberImages.entries())
+        if (images[image]?.[one] !== position) this.#reject(members[position]?.state, one);
     return this.#add(members, images);
   }
 
@@ -166,20 +166,20 @@ export class PermutedStates {
   ): number {
     const first = this.states.length;
     let least = 0;
-    for (const [place, { key }] of members.entries())
-      if (key < (members[least]?.key ?? '')) least = place;
+    for (const [position, { key }] of members.entries())
+      if (key < (members[least]?.key ?? '')) least = position;
     const orbit = { first, end: first + members.length, least: first + least };
-    for (const [place, { state, key }] of members.entries()) {
+    for (const [position, { state, key }] of members.entries()) {
       const number = this.states.push(deepFreeze(state)) - 1;
       this.#numbers.set(key, number);
-      if (isObject(state)) this.#known.set(state, number);
+      if (isObject(state)) this.#idByObject.set(state, number);
       this.#orbits.push(orbit);
-      this.#images.push((images[place] ?? []).map((image) => first + image));
+      this.#images.push((images[position] ?? []).map((image) => first + image));
     }
     return first;
   }
 
-  #permuted(state: unknown, { a, b }: Transposition): unknown {
+  #permute(state: unknown, { a, b }: Transposition): unknown {
     const to = (name: string): string => (name === a ? b : name === b ? a : name);
     return this.#system.symmetry?.permute(state, to);
   }

@@ -22,17 +22,17 @@ import type { Transposition } from './symmetric-sets.ts';
 
 /** A transposition: the swap of two nodes. */
 export class NodeRenaming {
-  readonly exchange: Transposition;
+  readonly transposition: Transposition;
   /** For each node, the index of its image. */
   readonly nodes: readonly number[];
   readonly #names: NameSwapper;
   readonly #instance: Instance;
 
-  constructor(names: NameSwapper, exchange: Transposition, instance: Instance) {
+  constructor(names: NameSwapper, transposition: Transposition, instance: Instance) {
     this.#names = names;
-    this.exchange = exchange;
+    this.transposition = transposition;
     this.#instance = instance;
-    const { a, b } = exchange;
+    const { a, b } = transposition;
     this.nodes = instance.nodes.map(
       ({ id, index }) =>
         instance.nodes.find((n) => n.id === (id === a ? b : id === b ? a : id))?.index ?? index,
@@ -145,15 +145,18 @@ export class NodeRenaming {
   }
 
   #running({ address, state, parent }: RunningProcess, target: NodeDefinition): RunningProcess {
-    const named = this.#address(address);
-    const renamed = { address: named, state: this.#process(state, definitionOf(target, named)) };
+    const newAddress = this.#address(address);
+    const renamed = {
+      address: newAddress,
+      state: this.#process(state, definitionOf(target, newAddress)),
+    };
     return parent === undefined ? renamed : { ...renamed, parent: this.#address(parent) };
   }
 
   #process({ snapshot, timers }: ProcessState, { stepper }: ProcessDefinition): ProcessState {
     const { machine } = stepper;
     const { context, output } = snapshot;
-    const renamed = this.#resolved(machine, {
+    const renamed = this.#resolveSnapshot(machine, {
       ...snapshot,
       context: this.#data(context, `context of ${machine.id}`) as typeof context,
       output: this.#data(output, `output of ${machine.id}`) as never,
@@ -171,8 +174,8 @@ export class NodeRenaming {
   }
 
   /** Rebuilds a snapshot for the corresponding machine of the swapped node, which must have the same states. */
-  #resolved(machine: AnyStateMachine, snapshot: AnyMachineSnapshot): AnyMachineSnapshot {
-    const alike = (nodes: readonly AnyStateNode[]) =>
+  #resolveSnapshot(machine: AnyStateMachine, snapshot: AnyMachineSnapshot): AnyMachineSnapshot {
+    const correspondingStates = (nodes: readonly AnyStateNode[]) =>
       nodes.map((node) => correspondingState(machine, node));
     const { value, context, status, output, error, machine: from } = snapshot;
     const history = snapshot.historyValue as Readonly<Record<string, readonly AnyStateNode[]>>;
@@ -180,15 +183,15 @@ export class NodeRenaming {
       const historyValue = Object.fromEntries(
         Object.entries(history).map(([id, nodes]) => [
           correspondingState(machine, from.getStateNodeById(id)).id,
-          alike(nodes),
+          correspondingStates(nodes),
         ]),
       );
       const resolved = { value, context, historyValue, status, output, error };
       // The order in which states were entered affects the next step, and is not part of the value.
-      const _nodes = alike(snapshot._nodes as readonly AnyStateNode[]);
+      const _nodes = correspondingStates(snapshot._nodes as readonly AnyStateNode[]);
       return Object.assign(machine.resolveState(resolved as never), { _nodes });
     } catch (error) {
-      const { a, b } = this.exchange;
+      const { a, b } = this.transposition;
       throw new UserError(
         `the machines "${machine.id}" of ${a} and ${b} do not have the same states (${error instanceof Error ? error.message : error}); declare only nodes as symmetric that run the same machine`,
       );
@@ -200,13 +203,13 @@ export class NodeRenaming {
       log: log.map((entry): LogEntry => {
         const process = this.#address(entry.process);
         // Records are identified by machine id instead of address, since symmetric nodes share their machines.
-        const place = `record of ${this.#kind(process, id)}`;
+        const location = `record of ${this.#kind(process, id)}`;
         return entry.kind === 'record'
-          ? { kind: 'record', process, record: this.#data(entry.record, place) }
+          ? { kind: 'record', process, record: this.#data(entry.record, location) }
           : {
               kind: 'replace',
               process,
-              records: entry.records.map((record) => this.#data(record, place)),
+              records: entry.records.map((record) => this.#data(record, location)),
             };
       }),
       durable,
@@ -238,7 +241,7 @@ export class NodeRenaming {
     };
   }
 
-  #effect(effect: Effect, place: string): Effect {
+  #effect(effect: Effect, location: string): Effect {
     switch (effect.type) {
       case 'send': {
         const { to, message } = effect;
@@ -249,11 +252,11 @@ export class NodeRenaming {
         };
       }
       case 'write':
-        return { ...effect, record: this.#data(effect.record, place) };
+        return { ...effect, record: this.#data(effect.record, location) };
       case 'replace':
         return {
           ...effect,
-          records: effect.records.map((record) => this.#data(record, place)),
+          records: effect.records.map((record) => this.#data(record, location)),
         };
       case 'mark':
         return effect.data === undefined
@@ -276,17 +279,17 @@ export class NodeRenaming {
   }
 
   /** Swaps the node names in an event or message. Its `type` is never renamed. */
-  #event<E extends EventObject>(event: E, what: string): E {
+  #event<E extends EventObject>(event: E, location: string): E {
     const { type, ...rest } = event;
-    return { ...(this.#data(rest, `${what} ${type}`) as object), type } as E;
+    return { ...(this.#data(rest, `${location} ${type}`) as object), type } as E;
   }
 
   #address(address: Address): Address {
-    return this.#names.text(address, this.exchange, 'an address');
+    return this.#names.text(address, this.transposition, 'an address');
   }
 
-  #data(value: unknown, place: string): unknown {
-    return this.#names.data(value, this.exchange, place);
+  #data(value: unknown, location: string): unknown {
+    return this.#names.data(value, this.transposition, location);
   }
 }
 

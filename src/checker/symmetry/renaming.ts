@@ -15,11 +15,11 @@ import type { SymmetricSets, Transposition } from './symmetric-sets.ts';
 
 /** Thrown if a list that was treated as a set turns out to be a sequence. It causes a restart and is not an error. */
 export class SequenceDetected extends Error {
-  readonly place: string;
+  readonly location: string;
 
-  constructor(place: string) {
-    super(`the list at ${place} is not sorted by name`);
-    this.place = place;
+  constructor(location: string) {
+    super(`the list at ${location} is not sorted by name`);
+    this.location = location;
   }
 }
 
@@ -30,9 +30,9 @@ export class NameSwapper {
   readonly #sequences: ReadonlySet<string>;
   readonly #ranks: ReadonlyMap<NodeId, number>;
   /** Matches a name as a word within a longer string. */
-  readonly #word: RegExp;
+  readonly #namePattern: RegExp;
   /** A cache of strings that contain no node name. */
-  readonly #plain = new Set<string>();
+  readonly #stringsWithoutNames = new Set<string>();
 
   constructor(symmetry: SymmetricSets, system: string, sequences: ReadonlySet<string>) {
     this.symmetry = symmetry;
@@ -40,59 +40,63 @@ export class NameSwapper {
     this.#sequences = sequences;
     this.#ranks = new Map(symmetry.members.map((name, rank) => [name, rank]));
     const names = symmetry.members.map((name) => name.replace(/[.]/g, '\\.')).join('|');
-    this.#word = new RegExp(`(?<![A-Za-z0-9])(?:${names})(?![A-Za-z0-9])`);
+    this.#namePattern = new RegExp(`(?<![A-Za-z0-9])(?:${names})(?![A-Za-z0-9])`);
   }
 
   /** Swaps the two names in a string. `location` identifies the string in error messages. */
-  text(text: string, exchange: Transposition, location: string): string {
-    if (this.#plain.has(text)) return text;
-    if (this.#ranks.has(text)) return swapName(text, exchange);
+  text(text: string, transposition: Transposition, location: string): string {
+    if (this.#stringsWithoutNames.has(text)) return text;
+    if (this.#ranks.has(text)) return swapName(text, transposition);
     const parts = text.split('/');
     for (const part of parts)
-      if (!this.#ranks.has(part) && this.#word.test(part))
+      if (!this.#ranks.has(part) && this.#namePattern.test(part))
         throw new UserError(
           `"${this.#system}" cannot use symmetry reduction: ${location} is ${JSON.stringify(text)}, in which the name of a node is part of a longer string; keep node names as separate strings, or check it without symmetry`,
         );
     if (!parts.some((part) => this.#ranks.has(part))) {
-      this.#plain.add(text);
+      this.#stringsWithoutNames.add(text);
       return text;
     }
-    return parts.map((part) => swapName(part, exchange)).join('/');
+    return parts.map((part) => swapName(part, transposition)).join('/');
   }
 
   /**
-   * Swaps the two names in plain data. `place` is the data's path, which determines whether a list is a set or a
+   * Swaps the two names in plain data. `location` is the data's path, which determines whether a list is a set or a
    * sequence.
    */
-  data(value: unknown, exchange: Transposition, place: string): unknown {
-    if (typeof value === 'string') return this.text(value, exchange, place);
+  data(value: unknown, transposition: Transposition, location: string): unknown {
+    if (typeof value === 'string') return this.text(value, transposition, location);
     if (typeof value !== 'object' || value === null) return value;
-    if (Array.isArray(value)) return this.#list(value, exchange, place);
+    if (Array.isArray(value)) return this.#list(value, transposition, location);
     const renamed: Record<string, unknown> = {};
     for (const [key, inner] of Object.entries(value)) {
-      const name = this.text(key, exchange, `a key in ${place}`);
+      const name = this.text(key, transposition, `a key in ${location}`);
       // Paths that differ only in a node name used as a key are treated as equal.
-      const below = this.#ranks.has(key) ? '(name)' : key;
-      renamed[name] = this.data(inner, exchange, `${place}.${below}`);
+      const segment = this.#ranks.has(key) ? '(name)' : key;
+      renamed[name] = this.data(inner, transposition, `${location}.${segment}`);
     }
     return renamed;
   }
 
-  #list(list: readonly unknown[], exchange: Transposition, place: string): readonly unknown[] {
-    const renamed = list.map((element) => this.data(element, exchange, `${place}[]`));
-    if (list.length < 2 || this.#sequences.has(place)) return renamed;
+  #list(
+    list: readonly unknown[],
+    transposition: Transposition,
+    location: string,
+  ): readonly unknown[] {
+    const renamed = list.map((element) => this.data(element, transposition, `${location}[]`));
+    if (list.length < 2 || this.#sequences.has(location)) return renamed;
     const before = list.map((element) => this.#namesIn(element)).filter((names) => names !== '');
     if (before.some((names, index) => index > 0 && names < (before[index - 1] as string)))
-      throw new SequenceDetected(place);
+      throw new SequenceDetected(location);
     // Elements that mention no name keep their positions.
-    const places = renamed.map((element) => this.#namesIn(element));
-    const named = renamed
-      .map((element, index) => ({ element, names: places[index] as string }))
+    const sortKeys = renamed.map((element) => this.#namesIn(element));
+    const sorted = renamed
+      .map((element, index) => ({ element, names: sortKeys[index] as string }))
       .filter(({ names }) => names !== '')
       .sort((one, other) => (one.names < other.names ? -1 : one.names > other.names ? 1 : 0));
     let next = 0;
     return renamed.map((element, index) =>
-      places[index] === '' ? element : named[next++]?.element,
+      sortKeys[index] === '' ? element : sorted[next++]?.element,
     );
   }
 
@@ -100,8 +104,8 @@ export class NameSwapper {
   #namesIn(value: unknown): string {
     if (typeof value === 'string') {
       const ranks = value.split('/').map((part) => this.#ranks.get(part));
-      const known = ranks.filter((rank) => rank !== undefined);
-      return known.map((rank) => String(rank).padStart(4, '0')).join(',');
+      const foundRanks = ranks.filter((rank) => rank !== undefined);
+      return foundRanks.map((rank) => String(rank).padStart(4, '0')).join(',');
     }
     if (typeof value !== 'object' || value === null) return '';
     const parts: readonly unknown[] = Array.isArray(value)

@@ -76,8 +76,8 @@ export class RowAction {
     for (let column = 0; column < columns; column++) {
       const value = row[column] as number;
       if (value === 0 && column >= this.#firstLink) continue;
-      const known = this.#classes[column]?.[value * members + member];
-      sum = (sum + (known ?? this.#classify(column, value, member))) | 0;
+      const cached = this.#classes[column]?.[value * members + member];
+      sum = (sum + (cached ?? this.#classify(column, value, member))) | 0;
     }
     return sum;
   }
@@ -97,19 +97,19 @@ export class RowAction {
       this.#classes[cell.column] ??= [];
       return this.#classes[cell.column] as number[];
     });
-    const slot = (place: number, one: number): number =>
-      (cells[place] as Cell).value * members + one;
+    const slot = (cellIndex: number, one: number): number =>
+      (cells[cellIndex] as Cell).value * members + one;
     for (let one = 0; one < members; one++) {
       if (classes[0]?.[slot(0, one)] !== undefined) continue;
       const hash = mixBits(this.#classCount++);
       const waiting: (readonly [place: number, member: number])[] = [[0, one]];
       for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-        const [place, which] = next;
-        const known = classes[place] as number[];
-        if (known[slot(place, which)] !== undefined) continue;
-        known[slot(place, which)] = hash;
-        for (const [renaming, image] of (images[place] as readonly number[]).entries())
-          waiting.push([image, this.#memberImages[renaming]?.[which] as number]);
+        const [cellIndex, memberIndex] = next;
+        const cached = classes[cellIndex] as number[];
+        if (cached[slot(cellIndex, memberIndex)] !== undefined) continue;
+        cached[slot(cellIndex, memberIndex)] = hash;
+        for (const [renaming, image] of (images[cellIndex] as readonly number[]).entries())
+          waiting.push([image, this.#memberImages[renaming]?.[memberIndex] as number]);
       }
     }
     return this.#classes[column]?.[value * members + member] as number;
@@ -118,16 +118,16 @@ export class RowAction {
   #image(renaming: number, column: number, value: number): number {
     const images = this.#images[renaming] as number[][];
     images[column] ??= [];
-    const known = images[column][value];
-    if (known !== undefined) return known;
+    const cached = images[column][value];
+    if (cached !== undefined) return cached;
     const targets = this.#targets[renaming] as number[];
-    const [target, image] = this.#computed(renaming, column, value);
+    const [target, image] = this.#computeImage(renaming, column, value);
     targets[column] = target;
     images[column][value] = image;
     return image;
   }
 
-  #computed(
+  #computeImage(
     renaming: number,
     column: number,
     value: number,
@@ -158,7 +158,7 @@ export class RowAction {
       .contents.content(value)
       .map((envelope) => this.#moves.imageOfEnvelope(renaming, envelope));
     const link = this.#columns.linkOf(envelopes[0] as number);
-    return [link.column, link.contents.holding(envelopes)];
+    return [link.column, link.contents.intern(envelopes)];
   }
 
   #linkOf(column: number): Link {

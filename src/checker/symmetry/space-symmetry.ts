@@ -64,8 +64,8 @@ export class SpaceSymmetry {
   }
 
   /** Replaces the row under construction by its canonical form. */
-  settle(): void {
-    this.canonical.settle();
+  canonicalize(): void {
+    this.canonical.canonicalize();
   }
 
   reached(): ValuesCursor {
@@ -88,7 +88,7 @@ export class SpaceSymmetry {
       );
       const other = members.find((decision) => without(decision) !== without(first));
       if (other === undefined) continue;
-      const { exchange } = renamings[0] as (typeof renamings)[number];
+      const { transposition: exchange } = renamings[0] as (typeof renamings)[number];
       throw asymmetryError(
         this.#columns.instance.system.name,
         exchange,
@@ -108,18 +108,21 @@ export class SpaceSymmetry {
     this.note();
     const initial = { start, values: this.canonical.reached.slice(), orbit: -1 };
     this.#initial.push(initial);
-    this.settle();
+    this.canonicalize();
     return initial;
   }
 
   /** Throws if the image of an initial state is not an initial state. */
   compareInitial(): void {
-    const known = new Set(this.#initial.map(({ values }) => values.join()));
+    const initialKeys = new Set(this.#initial.map(({ values }) => values.join()));
     for (const { values } of this.#initial)
-      for (const [renaming, { exchange, nodes }] of this.#moves.renamings.entries()) {
+      for (const [
+        renaming,
+        { transposition: exchange, nodes },
+      ] of this.#moves.renamings.entries()) {
         const image = new Int32Array(this.#action.width);
         this.#action.apply(renaming, values, this.#rows.columns, image);
-        if (known.has(image.join())) continue;
+        if (initialKeys.has(image.join())) continue;
         const { instance } = this.#columns;
         const differing = instance.nodes.find(({ index }) => image[index] !== values[index]);
         const describe = (row: Int32Array): string => {
@@ -127,13 +130,13 @@ export class SpaceSymmetry {
           const node = this.#moves.node(differing.index, row[differing.index] as number);
           return describeNode(differing.id, node);
         };
-        const what =
+        const detail =
           differing === undefined
             ? 'the initial messages or marks differ when the two are swapped'
             : nodes[differing.index] === differing.index
               ? `initially ${describe(values)}, but with the two swapped ${describe(image)}`
               : `initially ${describe(values)}, which with the names swapped would be ${describe(image)}`;
-        throw asymmetryError(instance.system.name, exchange, what);
+        throw asymmetryError(instance.system.name, exchange, detail);
       }
   }
 
@@ -144,11 +147,11 @@ export class SpaceSymmetry {
   walk(
     orbits: readonly number[],
     expand: (index: number, visit: SuccessorVisitor<Decisions>) => void,
-    shows: ((before: ValuesCursor, after: ValuesCursor) => boolean) | undefined,
+    isWitnessStep: ((before: ValuesCursor, after: ValuesCursor) => boolean) | undefined,
   ): Walk<Decisions> {
     this.#moves.isLiteral = true;
     try {
-      return this.#walk(orbits, expand, shows);
+      return this.#walk(orbits, expand, isWitnessStep);
     } finally {
       this.#moves.isLiteral = false;
     }
@@ -157,34 +160,34 @@ export class SpaceSymmetry {
   #walk(
     orbits: readonly number[],
     expand: (index: number, visit: SuccessorVisitor<Decisions>) => void,
-    shows: ((before: ValuesCursor, after: ValuesCursor) => boolean) | undefined,
+    isWitnessStep: ((before: ValuesCursor, after: ValuesCursor) => boolean) | undefined,
   ): Walk<Decisions> {
-    const enough = this.hasAddedPrefixes ? Number.POSITIVE_INFINITY : 1;
-    let places: readonly PathState[] = this.#initial.flatMap(({ orbit, values }, from) =>
+    const maxCandidates = this.hasAddedPrefixes ? Number.POSITIVE_INFINITY : 1;
+    let candidates: readonly PathState[] = this.#initial.flatMap(({ orbit, values }, from) =>
       orbit === orbits[0] ? [{ values, label: undefined, before: undefined, from }] : [],
     );
     for (const [position, target] of orbits.slice(1).entries()) {
       const source = orbits[position] as number;
       const isLast = position === orbits.length - 2;
       const next = new Map<string, PathState>();
-      for (const before of places.slice(0, enough)) {
+      for (const before of candidates.slice(0, maxCandidates)) {
         this.#rows.loadValues(source, before.values);
         expand(source, (orbit, _isNew, label) => {
           if (orbit !== target) return;
           const { reached } = this.canonical;
           const key = reached.join();
           if (next.has(key)) return;
-          if (isLast && shows !== undefined) {
+          if (isLast && isWitnessStep !== undefined) {
             const from = new ValuesCursor(this.#columns, before.values);
-            if (!shows(from, this.reached())) return;
+            if (!isWitnessStep(from, this.reached())) return;
           }
           next.set(key, { values: reached.slice(), label, before, from: before.from });
         });
       }
-      places = [...next.values()];
+      candidates = [...next.values()];
     }
     const path: Decisions[] = [];
-    const [last] = places;
+    const [last] = candidates;
     if (last === undefined)
       throw new Error('invariant broken: no path follows this sequence of orbits');
     for (let at: PathState | undefined = last; at?.label !== undefined; at = at.before)

@@ -57,7 +57,7 @@ export class SymmetricMoves extends Moves {
 
   constructor(instance: Instance, scope: FullScope, names: NameSwapper) {
     const renamings = names.symmetry.transpositions.map(
-      (exchange) => new NodeRenaming(names, exchange, instance),
+      (transposition) => new NodeRenaming(names, transposition, instance),
     );
     super(instance, scope, new SymmetricObservedStates(instance, renamings));
     this.renamings = renamings;
@@ -72,37 +72,37 @@ export class SymmetricMoves extends Moves {
    * Applies a renaming to a node's state. Returns the id of the result, among the states of the node that it maps to.
    */
   imageOfNode(renaming: number, index: number, state: number): number {
-    const known = this.#nodeImages[renaming]?.[index] as number[];
-    if (known[state] === undefined) {
-      const { nodes, exchange } = this.renamings[renaming] as NodeRenaming;
+    const cached = this.#nodeImages[renaming]?.[index] as number[];
+    if (cached[state] === undefined) {
+      const { nodes, transposition: exchange } = this.renamings[renaming] as NodeRenaming;
       const target = nodes[index] as number;
       const image = this.numberOfNode(
         target,
-        this.#renamed(renaming, index, this.node(index, state)),
+        this.#renameNode(renaming, index, this.node(index, state)),
       );
-      const back = this.numberOfNode(
+      const roundTrip = this.numberOfNode(
         index,
-        this.#renamed(renaming, target, this.node(target, image)),
+        this.#renameNode(renaming, target, this.node(target, image)),
       );
-      if (back !== state)
+      if (roundTrip !== state)
         throw asymmetryError(
           this.instance.system.name,
           exchange,
           `swapping them twice does not restore the state in which ${this.#describe(index, state)}`,
         );
-      known[state] = image;
+      cached[state] = image;
       (this.#nodeImages[renaming]?.[target] as number[])[image] = state;
     }
-    return known[state] as number;
+    return cached[state] as number;
   }
 
-  #renamed(renaming: number, index: number, node: NodeState): NodeState {
+  #renameNode(renaming: number, index: number, node: NodeState): NodeState {
     return (this.renamings[renaming] as NodeRenaming).node(index, node);
   }
 
   imageOfEnvelope(renaming: number, envelope: number): number {
-    const known = this.#envelopeImages[renaming] as number[];
-    if (known[envelope] === undefined) {
+    const cached = this.#envelopeImages[renaming] as number[];
+    if (cached[envelope] === undefined) {
       const permutation = this.renamings[renaming] as NodeRenaming;
       const renamed = (number: number): number =>
         this.numberOfEnvelope(permutation.envelope(this.envelopes[number] as RoutedEnvelope));
@@ -110,27 +110,27 @@ export class SymmetricMoves extends Moves {
       if (renamed(image) !== envelope)
         throw asymmetryError(
           this.instance.system.name,
-          permutation.exchange,
+          permutation.transposition,
           `swapping them twice does not restore ${canonical(this.envelopes[envelope])}`,
         );
-      known[envelope] = image;
-      known[image] = envelope;
+      cached[envelope] = image;
+      cached[image] = envelope;
     }
-    return known[envelope] as number;
+    return cached[envelope] as number;
   }
 
   override local(index: number, state: number): LocalMoves {
     if (this.isLiteral) return super.local(index, state);
-    const known = this.#locals[index]?.[state];
-    if (known !== undefined) return known;
+    const cached = this.#locals[index]?.[state];
+    if (cached !== undefined) return cached;
     const orbit = this.#orbit({ index, state });
     const locals = orbit.members.map((one) => super.local(one.index, one.state));
     this.#compareFlags(orbit, locals);
-    const groups = this.#agreed(orbit, locals.map(actingMoves));
-    for (const [place, one] of orbit.members.entries()) {
-      const local = locals[place] as LocalMoves;
+    const groups = this.#groupAndCompare(orbit, locals.map(actingMoves));
+    for (const [position, one] of orbit.members.entries()) {
+      const local = locals[position] as LocalMoves;
       (this.#locals[one.index] as LocalMoves[])[one.state] = withMoves(local, (moves) =>
-        this.#completed(moves, groups[place] as MoveGroups),
+        this.#withCrashes(moves, groups[position] as MoveGroups),
       );
     }
     return this.#locals[index]?.[state] as LocalMoves;
@@ -138,19 +138,19 @@ export class SymmetricMoves extends Moves {
 
   override deliveries(index: number, state: number, envelope: number): readonly ActingMove[] {
     if (this.isLiteral) return super.deliveries(index, state, envelope);
-    const known = this.#deliveries[index]?.[state]?.[envelope];
-    if (known !== undefined) return known;
+    const cached = this.#deliveries[index]?.[state]?.[envelope];
+    if (cached !== undefined) return cached;
     const orbit = this.#orbit({ index, state, envelope });
     const moves = orbit.members.map((one) =>
       super.deliveries(one.index, one.state, one.envelope as number),
     );
-    const groups = this.#agreed(orbit, moves);
-    for (const [place, one] of orbit.members.entries()) {
+    const groups = this.#groupAndCompare(orbit, moves);
+    for (const [position, one] of orbit.members.entries()) {
       const byState = this.#deliveries[one.index] as (readonly ActingMove[])[][];
       byState[one.state] ??= [];
-      (byState[one.state] as (readonly ActingMove[])[])[one.envelope as number] = this.#completed(
-        moves[place] as readonly ActingMove[],
-        groups[place] as MoveGroups,
+      (byState[one.state] as (readonly ActingMove[])[])[one.envelope as number] = this.#withCrashes(
+        moves[position] as readonly ActingMove[],
+        groups[position] as MoveGroups,
       );
     }
     return this.#deliveries[index]?.[state]?.[envelope] as readonly ActingMove[];
@@ -174,8 +174,8 @@ export class SymmetricMoves extends Moves {
    * state, and needs no comparison.
    */
   #compareFlags({ members, images }: Orbit<MoveSource>, locals: readonly LocalMoves[]): void {
-    const suspects = (place: number, nodes?: readonly number[]): string =>
-      (locals[place] as LocalMoves).expirations
+    const suspects = (position: number, nodes?: readonly number[]): string =>
+      (locals[position] as LocalMoves).expirations
         .map(({ suspects: peers }) =>
           peers === undefined
             ? 'none'
@@ -186,10 +186,10 @@ export class SymmetricMoves extends Moves {
         )
         .sort()
         .join(' ');
-    for (const [place, one] of members.entries())
-      for (const [renaming, image] of (images[place] as readonly number[]).entries()) {
-        const { nodes, exchange } = this.renamings[renaming] as NodeRenaming;
-        if (suspects(place, nodes) !== suspects(image))
+    for (const [position, one] of members.entries())
+      for (const [renaming, image] of (images[position] as readonly number[]).entries()) {
+        const { nodes, transposition: exchange } = this.renamings[renaming] as NodeRenaming;
+        if (suspects(position, nodes) !== suspects(image))
           throw asymmetryError(
             this.instance.system.name,
             exchange,
@@ -199,25 +199,25 @@ export class SymmetricMoves extends Moves {
   }
 
   /** Groups the moves of each orbit member by decision, and throws unless they are equal up to renaming. */
-  #agreed(
+  #groupAndCompare(
     orbit: Orbit<MoveSource>,
     moves: readonly (readonly ActingMove[])[],
   ): readonly MoveGroups[] {
-    const groups = moves.map((acting) => this.#grouped(acting));
-    const lacking: boolean[] = [];
-    for (const [place, one] of orbit.members.entries())
-      for (const [renaming, image] of (orbit.images[place] as readonly number[]).entries())
-        lacking.push(
-          this.#compare(renaming, one, groups[place] as MoveGroups, groups[image] as MoveGroups),
+    const groups = moves.map((acting) => this.#groupByDecision(acting));
+    const missingCrashes: boolean[] = [];
+    for (const [position, one] of orbit.members.entries())
+      for (const [renaming, image] of (orbit.images[position] as readonly number[]).entries())
+        missingCrashes.push(
+          this.#compare(renaming, one, groups[position] as MoveGroups, groups[image] as MoveGroups),
         );
-    if (lacking.includes(true)) {
+    if (missingCrashes.includes(true)) {
       this.hasAddedPrefixes = true;
       this.#addPrefixes(orbit, groups);
     }
     return groups;
   }
 
-  #grouped(moves: readonly ActingMove[]): MoveGroups {
+  #groupByDecision(moves: readonly ActingMove[]): MoveGroups {
     const groups = new Map<string, MoveGroup & { readonly wholes: Map<string, Move> }>();
     for (const { whole, interrupted } of moves) {
       const [decision] = whole.label;
@@ -228,7 +228,7 @@ export class SymmetricMoves extends Moves {
         groups.set(key, group);
       }
       group.wholes.set(this.#key(whole), whole);
-      for (const cut of interrupted) group.interrupted.set(this.#key(cut), cut);
+      for (const crashMove of interrupted) group.interrupted.set(this.#key(crashMove), crashMove);
     }
     return groups;
   }
@@ -237,10 +237,19 @@ export class SymmetricMoves extends Moves {
    * Compares a node state's moves, renamed, with those of its image. True if the image only lacks some mid-step
    * crashes; throws if anything else differs.
    */
-  #compare(renaming: number, at: MoveSource, ofOne: MoveGroups, ofImage: MoveGroups): boolean {
-    const { exchange, nodes } = this.renamings[renaming] as NodeRenaming;
+  #compare(
+    renaming: number,
+    at: MoveSource,
+    sourceGroups: MoveGroups,
+    imageGroups: MoveGroups,
+  ): boolean {
+    const { transposition: exchange, nodes } = this.renamings[renaming] as NodeRenaming;
     const acting = nodes[at.index] as number;
-    const differ = (decision: Decision, expected: Move | undefined, found: Move | undefined) => {
+    const mismatchError = (
+      decision: Decision,
+      expected: Move | undefined,
+      found: Move | undefined,
+    ) => {
       // A sequence may have been mistaken for a set. Renaming the move detects that, and restarts the search.
       if (found !== undefined) this.#image(renaming, acting, found);
       return asymmetryError(
@@ -249,15 +258,15 @@ export class SymmetricMoves extends Moves {
         `where ${this.#describe(at.index, at.state)}, swapping them before a step differs from swapping them after it: ${describeStepDecision(decision)} then ${this.#describeMove(found, at, renaming)}, and should be a step that ${this.#describeMove(expected, at, renaming)}`,
       );
     };
-    let lacks = false;
-    for (const { decision, wholes, interrupted } of ofOne.values()) {
+    let lacksCrashes = false;
+    for (const { decision, wholes, interrupted } of sourceGroups.values()) {
       const renamed = (this.renamings[renaming] as NodeRenaming).decision(decision);
-      const other = ofImage.get(canonical(renamed));
+      const other = imageGroups.get(canonical(renamed));
       const expected = this.#images(renaming, at.index, wholes);
-      const wrong = firstDifference(expected, other?.wholes ?? noMovesByKey);
-      if (wrong !== undefined) throw differ(renamed, wrong.expected, wrong.found);
-      const cut = this.#images(renaming, at.index, interrupted);
-      const missing = firstDifference(cut, other?.interrupted ?? noMovesByKey);
+      const mismatch = firstDifference(expected, other?.wholes ?? noMovesByKey);
+      if (mismatch !== undefined) throw mismatchError(renamed, mismatch.expected, mismatch.found);
+      const crashImages = this.#images(renaming, at.index, interrupted);
+      const missing = firstDifference(crashImages, other?.interrupted ?? noMovesByKey);
       if (missing === undefined) continue;
       if (!this.#mayAddPrefixes)
         throw asymmetryError(
@@ -265,18 +274,18 @@ export class SymmetricMoves extends Moves {
           exchange,
           `where ${this.#describe(at.index, at.state)}, a crash within ${describeStepDecision(decision)} keeps the messages to the first nodes and loses those to the last, which is not symmetric if more crashes may follow; allow one crash at most`,
         );
-      lacks = true;
+      lacksCrashes = true;
     }
-    if (ofImage.size !== ofOne.size) {
-      const known = new Set(
-        [...ofOne.values()].map(({ decision }) =>
+    if (imageGroups.size !== sourceGroups.size) {
+      const imageKeys = new Set(
+        [...sourceGroups.values()].map(({ decision }) =>
           canonical((this.renamings[renaming] as NodeRenaming).decision(decision)),
         ),
       );
-      for (const [key, { decision, wholes }] of ofImage)
-        if (!known.has(key)) throw differ(decision, undefined, [...wholes.values()][0]);
+      for (const [key, { decision, wholes }] of imageGroups)
+        if (!imageKeys.has(key)) throw mismatchError(decision, undefined, [...wholes.values()][0]);
     }
-    return lacks;
+    return lacksCrashes;
   }
 
   #images(
@@ -329,9 +338,9 @@ export class SymmetricMoves extends Moves {
 
   /** Adds to each orbit member the renamed mid-step crashes of the other members, until a fixpoint is reached. */
   #addPrefixes({ members, images }: Orbit<MoveSource>, groups: readonly MoveGroups[]): void {
-    const waiting = members.flatMap((_, place) =>
-      [...(groups[place] as MoveGroups).values()].flatMap(({ decision, interrupted }) =>
-        [...interrupted.values()].map((move) => ({ place, decision, move })),
+    const waiting = members.flatMap((_, position) =>
+      [...(groups[position] as MoveGroups).values()].flatMap(({ decision, interrupted }) =>
+        [...interrupted.values()].map((move) => ({ place: position, decision, move })),
       ),
     );
     for (let one = waiting.pop(); one !== undefined; one = waiting.pop()) {
@@ -340,17 +349,17 @@ export class SymmetricMoves extends Moves {
       for (const [renaming, image] of (images[place] as readonly number[]).entries()) {
         const renamed = (this.renamings[renaming] as NodeRenaming).decision(decision);
         const group = (groups[image] as MoveGroups).get(canonical(renamed)) as MoveGroup;
-        const cut = this.#image(renaming, index, move);
-        const key = this.#key(cut);
+        const crashMove = this.#image(renaming, index, move);
+        const key = this.#key(crashMove);
         if (group.interrupted.has(key)) continue;
-        group.interrupted.set(key, cut);
-        waiting.push({ place: image, decision: group.decision, move: cut });
+        group.interrupted.set(key, crashMove);
+        waiting.push({ place: image, decision: group.decision, move: crashMove });
       }
     }
   }
 
   /** The moves, with all mid-step crashes of each decision attached to that decision's first move. */
-  #completed(moves: readonly ActingMove[], groups: MoveGroups): readonly ActingMove[] {
+  #withCrashes(moves: readonly ActingMove[], groups: MoveGroups): readonly ActingMove[] {
     if (!this.hasAddedPrefixes) return moves;
     const seen = new Set<MoveGroup>();
     return moves.map(({ whole }) => {
@@ -393,19 +402,19 @@ function actingMoves(local: LocalMoves): readonly ActingMove[] {
 
 function withMoves(
   local: LocalMoves,
-  completed: (moves: readonly ActingMove[]) => readonly ActingMove[],
+  addCrashes: (moves: readonly ActingMove[]) => readonly ActingMove[],
 ): LocalMoves {
   return {
     ...local,
-    steps: completed(local.steps),
-    operations: completed(local.operations),
+    steps: addCrashes(local.steps),
+    operations: addCrashes(local.operations),
     expirations: local.expirations.map(({ move, suspects }) => ({
-      move: completed([move])[0] as ActingMove,
+      move: addCrashes([move])[0] as ActingMove,
       suspects,
     })),
-    lostForces: completed(local.lostForces),
-    failedWrites: completed(local.failedWrites),
-    restarts: completed(local.restarts),
+    lostForces: addCrashes(local.lostForces),
+    failedWrites: addCrashes(local.failedWrites),
+    restarts: addCrashes(local.restarts),
   };
 }
 

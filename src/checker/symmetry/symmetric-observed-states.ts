@@ -26,39 +26,39 @@ export class SymmetricObservedStates extends ObservedStates {
   }
 
   imageOfMarks(renaming: number, marks: number): number {
-    const known = this.#imagesOfMarks[renaming] as number[];
-    known[marks] ??= this.numberOfMarks(
+    const cached = this.#imagesOfMarks[renaming] as number[];
+    cached[marks] ??= this.numberOfMarks(
       (this.#renamings[renaming] as NodeRenaming).marks(
         this.marks[marks] as readonly ObservedMark[],
       ),
     );
-    return known[marks];
+    return cached[marks];
   }
 
   imageOfObservation(renaming: number, observation: number): number {
-    const known = this.#imagesOfObservations[renaming] as number[];
-    if (known[observation] === undefined) {
+    const cached = this.#imagesOfObservations[renaming] as number[];
+    if (cached[observation] === undefined) {
       const permutation = this.#renamings[renaming] as NodeRenaming;
-      const renamed = (number: number): number =>
+      const rename = (number: number): number =>
         this.numberOfObservation(permutation.observation(this.observations[number]));
-      const image = renamed(observation);
-      if (renamed(image) !== observation)
+      const image = rename(observation);
+      if (rename(image) !== observation)
         throw asymmetryError(
           this.#system,
-          permutation.exchange,
+          permutation.transposition,
           `swapping them twice does not restore the observation ${this.#describe(observation)}`,
         );
-      known[observation] = image;
-      known[image] = observation;
+      cached[observation] = image;
+      cached[image] = observation;
     }
-    return known[observation] as number;
+    return cached[observation] as number;
   }
 
   /** The observer's result, after verifying that it commutes with every permutation. */
   override observe(observation: number, marks: number): number {
     if (marks === 0) return observation;
-    const known = this.#observed[observation]?.[marks];
-    if (known !== undefined) return known;
+    const cached = this.#observed[observation]?.[marks];
+    if (cached !== undefined) return cached;
     const { members, images } = orbitOf(
       { observation, marks },
       (one) => `${one.observation} ${one.marks}`,
@@ -69,13 +69,13 @@ export class SymmetricObservedStates extends ObservedStates {
         })),
     );
     const after = members.map((one) => super.observe(one.observation, one.marks));
-    for (const [place, one] of members.entries())
-      for (const [renaming, image] of (images[place] as readonly number[]).entries()) {
-        const expected = this.imageOfObservation(renaming, after[place] as number);
+    for (const [position, one] of members.entries())
+      for (const [renaming, image] of (images[position] as readonly number[]).entries()) {
+        const expected = this.imageOfObservation(renaming, after[position] as number);
         if (after[image] === expected) continue;
         // A sequence may have been mistaken for a set. Renaming the result detects that, and restarts the search.
         this.imageOfObservation(renaming, after[image] as number);
-        const { exchange } = this.#renamings[renaming] as NodeRenaming;
+        const { transposition: exchange } = this.#renamings[renaming] as NodeRenaming;
         const mark = this.marks[(members[image] as typeof one).marks];
         throw asymmetryError(
           this.#system,
@@ -84,9 +84,9 @@ export class SymmetricObservedStates extends ObservedStates {
             `${canonical(mark)} instead of ${this.#describe(expected)}`,
         );
       }
-    for (const [place, one] of members.entries()) {
+    for (const [position, one] of members.entries()) {
       this.#observed[one.observation] ??= [];
-      (this.#observed[one.observation] as number[])[one.marks] = after[place] as number;
+      (this.#observed[one.observation] as number[])[one.marks] = after[position] as number;
     }
     return after[0] as number;
   }

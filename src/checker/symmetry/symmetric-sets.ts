@@ -34,16 +34,16 @@ const maxPermutations = 5040;
 export function symmetricSets(
   declared: readonly (readonly string[])[],
   system: string,
-  known: readonly string[] | undefined,
+  knownNames: readonly string[] | undefined,
 ): SymmetricSets {
   const members: string[] = [];
   const transpositions: Transposition[] = [];
   let permutations = 1;
   const sets = declared.filter(({ length }) => length > 1);
   for (const name of declared.flat()) {
-    if (known !== undefined && !known.includes(name))
+    if (knownNames !== undefined && !knownNames.includes(name))
       throw new UserError(
-        `the symmetry of "${system}" names ${JSON.stringify(name)}, which is not one of its nodes${suggestion(name, known)}`,
+        `the symmetry of "${system}" names ${JSON.stringify(name)}, which is not one of its nodes${suggestion(name, knownNames)}`,
       );
     if (members.includes(name))
       throw new UserError(
@@ -71,8 +71,8 @@ export function describeSets(sets: readonly (readonly string[])[]): string {
 }
 
 /** The error for a system that is not symmetric. */
-export function asymmetryError(system: string, { a, b }: Transposition, what: string): UserError {
+export function asymmetryError(system: string, { a, b }: Transposition, detail: string): UserError {
   return new UserError(
-    `"${system}" is not symmetric in ${a} and ${b}: ${what}; check it without symmetry, or declare only nodes that are interchangeable`,
+    `"${system}" is not symmetric in ${a} and ${b}: ${detail}; check it without symmetry, or declare only nodes that are interchangeable`,
   );
 }

@@ -7,42 +7,42 @@ import { LinkContents } from '../states/links.ts';
 
 export class TimedLinkContents extends LinkContents {
   readonly #queue: boolean;
-  readonly #oldest: number;
-  /** Cached results of `kept` and `afterTick`, indexed by content id. */
-  readonly #kept: number[][] = [];
-  readonly #later: number[] = [0];
+  readonly #maxAge: number;
+  /** Cached results of `afterDuplicate` and `afterTick`, indexed by content id. */
+  readonly #duplicateCache: number[][] = [];
+  readonly #tickCache: number[] = [0];
 
-  /** Message ages are capped at `oldest`. */
-  constructor(network: NetworkSemantics, copies: number, oldest: number) {
-    super(network, copies, oldest + 1);
+  /** Message ages are capped at `maxAge`. */
+  constructor(network: NetworkSemantics, copies: number, maxAge: number) {
+    super(network, copies, maxAge + 1);
     this.#queue = isQueue(network);
-    this.#oldest = oldest;
+    this.#maxAge = maxAge;
   }
 
   /**
    * The link's content after a delivery that leaves a duplicate of age 0. In a queue the duplicate stays at the head:
    * each message takes the age of the next position, and the last one gets age 0.
    */
-  override kept(number: number, message: number): number {
-    this.#kept[number] ??= [];
-    const row = this.#kept[number];
-    row[message] ??= this.holding(this.#withCopy(this.content(number), message));
+  override afterDuplicate(number: number, message: number): number {
+    this.#duplicateCache[number] ??= [];
+    const row = this.#duplicateCache[number];
+    row[message] ??= this.intern(this.#withCopy(this.content(number), message));
     return row[message];
   }
 
   #withCopy(content: readonly number[], message: number): readonly number[] {
-    const young = (one: number): number => one - this.ageOf(one);
-    if (!this.#queue) return content.with(content.indexOf(message), young(message));
-    return content.map((one, place) => {
-      const next = content[place + 1];
-      return young(one) + (next === undefined ? 0 : this.ageOf(next));
+    const withoutAge = (one: number): number => one - this.ageOf(one);
+    if (!this.#queue) return content.with(content.indexOf(message), withoutAge(message));
+    return content.map((one, position) => {
+      const next = content[position + 1];
+      return withoutAge(one) + (next === undefined ? 0 : this.ageOf(next));
     });
   }
 
   afterTick(number: number): number {
-    this.#later[number] ??= this.holding(
-      this.content(number).map((one) => (this.ageOf(one) < this.#oldest ? one + 1 : one)),
+    this.#tickCache[number] ??= this.intern(
+      this.content(number).map((one) => (this.ageOf(one) < this.#maxAge ? one + 1 : one)),
     );
-    return this.#later[number];
+    return this.#tickCache[number];
   }
 }

@@ -63,14 +63,14 @@ interface NodeCache {
 export class TimedNodes {
   readonly #moves: Moves;
   readonly #bounds: TimedBounds;
-  readonly #known: readonly NodeCache[];
+  readonly #caches: readonly NodeCache[];
   /** Caches the possible timing ids (parts) after each move, indexed by the timing id before it. */
   readonly #after = memoize((_: Move): (readonly number[])[] => []);
 
   constructor(moves: Moves, bounds: TimedBounds) {
     this.#moves = moves;
     this.#bounds = bounds;
-    this.#known = moves.instance.nodes.map((definition) => ({
+    this.#caches = moves.instance.nodes.map((definition) => ({
       definition,
       hasClock: readsClock(definition),
       slots: [],
@@ -88,7 +88,7 @@ export class TimedNodes {
   /** The timing id (part) of a node that has just started, with the given clock reading in ticks. */
   first(node: number, state: number, reading: number): number {
     const slots = this.#slots(node, state);
-    const ages = slots.map((slot) => this.#fresh(node, state, slot));
+    const ages = slots.map((slot) => this.#initialAge(node, state, slot));
     const draws = drawIndexes(slots, () => freshDraw);
     return this.#numberOf(node, { ages, draws, clock: { reading, fast: 0, slow: 0 } });
   }
@@ -114,13 +114,17 @@ export class TimedNodes {
     const deliver = (before: NodeState, one: RoutedEnvelope | undefined): readonly ActingMove[] => {
       const sent = one as RoutedEnvelope;
       const { from, to, message } = sent;
-      const timed = this.#timed<ActingDecision>(node, { type: 'deliver', from, to, message }, now);
+      const timed = this.#withClock<ActingDecision>(
+        node,
+        { type: 'deliver', from, to, message },
+        now,
+      );
       const run = () => nodeStep(instance, node, before, timed);
       return idleReason(instance, definition, before, sent, run) === undefined
         ? this.#moves.acting(node, before, timed)
         : [];
     };
-    return this.#remembered(node, `${state} ${envelope} ${this.#ms(now.clock.reading)}`, () =>
+    return this.#memoize(node, `${state} ${envelope} ${this.#ms(now.clock.reading)}`, () =>
       this.#moves.computeMoves(node, state, deliver, envelope),
     );
   }
@@ -140,40 +144,43 @@ export class TimedNodes {
     const before = this.#slots(node, state);
     const after = this.#slots(node, move.next);
     const [decision] = move.label;
-    const places = new Map(before.map(({ key }, place) => [key, place]));
+    const indexByKey = new Map(before.map(({ key }, slotIndex) => [key, slotIndex]));
     // The slot of the choice that this move takes, or -1.
-    const taken = before.findIndex(
+    const chosenIndex = before.findIndex(
       (slot) => slot.kind === 'choice' && isSame(slot.decision, decision),
     );
-    const fresh = after.map((slot): SlotTiming => [this.#fresh(node, move.next, slot), freshDraw]);
+    const fresh = after.map(
+      (slot): SlotTiming => [this.#initialAge(node, move.next, slot), freshDraw],
+    );
     const retained = after.map((slot, at): SlotTiming => {
-      const place = places.get(slot.key);
-      const age = ages[place ?? -1];
-      const draw = draws[place ?? -1];
+      const slotIndex = indexByKey.get(slot.key);
+      const age = ages[slotIndex ?? -1];
+      const draw = draws[slotIndex ?? -1];
       const isNew = age === undefined || age === notStartedAge || move.armed.includes(slot.key);
-      if (isNew || draw === undefined || draw === draws[taken]) return fresh[at] as SlotTiming;
+      if (isNew || draw === undefined || draw === draws[chosenIndex])
+        return fresh[at] as SlotTiming;
       return [slot.kind === 'write' && isWriteResult(decision) ? 0 : age, draw];
     });
     const retainedKeys = new Set(after.map(({ key }) => key));
-    const broken = before.flatMap((slot, place) =>
+    const brokenDraws = before.flatMap((slot, slotIndex) =>
       slot.kind === 'choice' &&
       !retainedKeys.has(slot.key) &&
-      mayBeDrawn(slot, ages[place] as number)
-        ? [draws[place]]
+      mayBeDrawn(slot, ages[slotIndex] as number)
+        ? [draws[slotIndex]]
         : [],
     );
     let variants: readonly (readonly SlotTiming[])[] = [retained];
-    for (const draw of new Set(broken)) {
-      if (draw === draws[taken]) continue;
+    for (const draw of new Set(brokenDraws)) {
+      if (draw === draws[chosenIndex]) continue;
       const mayOccur = retained.some(
-        ([age, own], at) => own === draw && mayBeDrawn(after[at] as Slot, age),
+        ([age, slotDraw], at) => slotDraw === draw && mayBeDrawn(after[at] as Slot, age),
       );
       const redrawn = (all: readonly SlotTiming[]): readonly SlotTiming[] =>
         all.map((one, at) => (one[1] === draw ? (fresh[at] as SlotTiming) : one));
       variants = variants.flatMap((all) => (mayOccur ? [all, redrawn(all)] : [redrawn(all)]));
     }
     const numbers = variants.map((all) => {
-      const drawGroups = drawIndexes(after, (place) => (all[place] as SlotTiming)[1]);
+      const drawGroups = drawIndexes(after, (slotIndex) => (all[slotIndex] as SlotTiming)[1]);
       return this.#numberOf(node, { ages: all.map(([age]) => age), draws: drawGroups, clock });
     });
     return [...new Set(numbers)];
@@ -182,18 +189,18 @@ export class TimedNodes {
   /** The possible timing ids (parts) after a tick, one for each advance of the node's clock. */
   afterTick(node: number, state: number, part: number): readonly number[] {
     const { ages, draws, clock } = this.#part(node, part);
-    const { hasClock: isRead } = this.#cacheOf(node);
+    const { hasClock: isClockRead } = this.#cacheOf(node);
     const slots = this.#slots(node, state);
-    const held = isNodeBlocked(this.#moves.node(node, state));
+    const isBlocked = isNodeBlocked(this.#moves.node(node, state));
     const isUsed = slots.some(({ kind }) => kind === 'timer');
-    const next = clocksAfterTick(clock, this.#bounds.drift, { isRead, isUsed });
-    return next.map(({ advance, clock: later }) => {
-      const older = slots.map((slot, place) => {
-        const age = ages[place] as number;
-        if (slot.kind === 'choice') return nextChoiceAge(slot, age, held);
+    const next = clocksAfterTick(clock, this.#bounds.drift, { isRead: isClockRead, isUsed });
+    return next.map(({ advance, clock: nextClock }) => {
+      const nextAges = slots.map((slot, slotIndex) => {
+        const age = ages[slotIndex] as number;
+        if (slot.kind === 'choice') return nextChoiceAge(slot, age, isBlocked);
         return Math.min(age + (slot.kind === 'timer' ? advance : 1), slot.saturates);
       });
-      return this.#numberOf(node, { ages: older, draws, clock: later });
+      return this.#numberOf(node, { ages: nextAges, draws, clock: nextClock });
     });
   }
 
@@ -201,35 +208,37 @@ export class TimedNodes {
     const before = this.#moves.node(node, state);
     const local = this.#decisions(node, state);
     const slots = this.#slots(node, state);
-    const act = (decision: ActingDecision, age = 0): readonly ActingMove[] => {
-      const timed = this.#timed(node, decision, part, age);
-      return this.#remembered(node, `${state} ${keyOf(timed)}`, () =>
+    const movesFor = (decision: ActingDecision, age = 0): readonly ActingMove[] => {
+      const timed = this.#withClock(node, decision, part, age);
+      return this.#memoize(node, `${state} ${keyOf(timed)}`, () =>
         this.#moves.computeMoves(node, state, (one) => this.#moves.acting(node, one, timed)),
       );
     };
     const steps: ActingMove[] = [];
     let isResponseDue = false;
     let isUrgent = local.ready && areChoicesUrgent(slots, part);
-    for (const [place, { kind, ticks, decision }] of slots.entries()) {
-      const age = part.ages[place] as number;
+    for (const [slotIndex, { kind, ticks, decision }] of slots.entries()) {
+      const age = part.ages[slotIndex] as number;
       if (kind !== 'write' && !local.ready) continue;
       const isEnabled = kind === 'choice' ? age >= ticks.min && age <= ticks.max : age >= ticks.min;
       if (!isEnabled) continue;
       if (kind !== 'choice' && age >= ticks.max) isUrgent = true;
       if (kind === 'write') isResponseDue = true;
-      steps.push(...act(decision, age));
+      steps.push(...movesFor(decision, age));
     }
     return {
       up: before.up,
       ready: local.ready,
       steps,
-      lostForces: isResponseDue ? local.lostForces.flatMap((decision) => act(decision)) : [],
-      failedWrites: isResponseDue ? local.failedWrites.flatMap((decision) => act(decision)) : [],
+      lostForces: isResponseDue ? local.lostForces.flatMap((decision) => movesFor(decision)) : [],
+      failedWrites: isResponseDue
+        ? local.failedWrites.flatMap((decision) => movesFor(decision))
+        : [],
       isUrgent,
       // Under timed timing, timers that can fire are listed in `steps`.
       expirations: [],
-      operations: local.operations.flatMap((decision) => act(decision)),
-      restarts: local.restarts.flatMap((decision) => act(decision)),
+      operations: local.operations.flatMap((decision) => movesFor(decision)),
+      restarts: local.restarts.flatMap((decision) => movesFor(decision)),
       ...this.#moves.failures(node, before),
     };
   }
@@ -244,7 +253,12 @@ export class TimedNodes {
   }
 
   /** Adds the node's clock reading to the decision, if a process of the node reads the clock. */
-  #timed<D extends ActingDecision>(node: number, decision: D, { clock }: NodeTiming, age = 0): D {
+  #withClock<D extends ActingDecision>(
+    node: number,
+    decision: D,
+    { clock }: NodeTiming,
+    age = 0,
+  ): D {
     if (!this.#cacheOf(node).hasClock) return decision;
     const now = this.#ms(clock.reading);
     return decision.type === 'fire'
@@ -256,11 +270,7 @@ export class TimedNodes {
     return Math.round(ticks * this.#bounds.tickMs * 1000) / 1000;
   }
 
-  #remembered(
-    node: number,
-    key: string,
-    compute: () => readonly ActingMove[],
-  ): readonly ActingMove[] {
+  #memoize(node: number, key: string, compute: () => readonly ActingMove[]): readonly ActingMove[] {
     const { moves } = this.#cacheOf(node);
     let found = moves.get(key);
     if (found === undefined) {
@@ -270,7 +280,7 @@ export class TimedNodes {
     return found;
   }
 
-  #fresh(node: number, state: number, { kind }: Slot): number {
+  #initialAge(node: number, state: number, { kind }: Slot): number {
     return kind === 'choice' && isNodeBlocked(this.#moves.node(node, state)) ? notStartedAge : 0;
   }
 
@@ -299,7 +309,7 @@ export class TimedNodes {
   }
 
   #cacheOf(node: number): NodeCache {
-    return this.#known[node] as NodeCache;
+    return this.#caches[node] as NodeCache;
   }
 }
 
@@ -321,10 +331,10 @@ function mayBeDrawn({ ticks }: Slot, age: number): boolean {
  */
 function areChoicesUrgent(slots: readonly Slot[], { ages, draws }: NodeTiming): boolean {
   const mayWait = new Map<number, boolean>();
-  for (const [place, { kind, ticks }] of slots.entries()) {
+  for (const [slotIndex, { kind, ticks }] of slots.entries()) {
     if (kind !== 'choice') continue;
-    const age = ages[place] as number;
-    const draw = draws[place] as number;
+    const age = ages[slotIndex] as number;
+    const draw = draws[slotIndex] as number;
     mayWait.set(draw, age < ticks.max || mayWait.get(draw) === true);
   }
   return [...mayWait.values()].includes(false);
@@ -334,14 +344,17 @@ function areChoicesUrgent(slots: readonly Slot[], { ages, draws }: NodeTiming): 
  * Numbers the groups of choices that became enabled together: each choice gets the index of the first slot with the
  * same process and group. Other slots get their own index.
  */
-function drawIndexes(slots: readonly Slot[], drawOf: (place: number) => number): readonly number[] {
-  return slots.map((slot, place) => {
-    if (slot.kind !== 'choice') return place;
+function drawIndexes(
+  slots: readonly Slot[],
+  drawOf: (slotIndex: number) => number,
+): readonly number[] {
+  return slots.map((slot, slotIndex) => {
+    if (slot.kind !== 'choice') return slotIndex;
     return slots.findIndex(
       (other, at) =>
         other.kind === 'choice' &&
         other.process === slot.process &&
-        (slot.isTimeless || drawOf(at) === drawOf(place)),
+        (slot.isTimeless || drawOf(at) === drawOf(slotIndex)),
     );
   });
 }
@@ -350,8 +363,8 @@ function isSame(one: Choose, other: Decision): boolean {
   return other.type === 'choose' && one.process === other.process && one.event === other.event;
 }
 
-function nextChoiceAge({ ticks, saturates }: Slot, age: number, held: boolean): number {
+function nextChoiceAge({ ticks, saturates }: Slot, age: number, isBlocked: boolean): number {
   // A choice that became due while the node was blocked stops ageing, so it is enabled just when the node resumes.
-  const waits = age === notStartedAge || (held && age === ticks.max);
+  const waits = age === notStartedAge || (isBlocked && age === ticks.max);
   return waits || age >= saturates ? age : age + 1;
 }

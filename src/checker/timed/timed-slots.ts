@@ -80,17 +80,17 @@ export function slotsOf(
 function choiceSlots(definition: NodeDefinition, running: RunningProcess, tickMs: number): Slot[] {
   const { address: process } = running;
   const declared = definitionOf(definition, process).process.choices ?? [];
-  const open = enabledChoices(definition, running).filter(({ immediate }) => immediate !== true);
-  const ranges = open.map(({ event, after = constant(0) }) =>
+  const choices = enabledChoices(definition, running).filter(({ immediate }) => immediate !== true);
+  const ranges = choices.map(({ event, after = constant(0) }) =>
     toTickRange(after, tickMs, `the choice ${event.type} of ${process}`),
   );
   const longest = Math.max(...ranges.map(({ max }) => max));
   const isTimeless = ranges.every((ticks) => saturationAge(ticks) === 0 && ticks.max === longest);
-  return open.map((choice, place) => ({
+  return choices.map((choice, index) => ({
     key: `${process}?${declared.includes(choice) ? declared.indexOf(choice) : canonical(choice.event)}`,
     kind: 'choice',
-    ticks: ranges[place] as TickRange,
-    saturates: maxChoiceAge(ranges[place] as TickRange, longest),
+    ticks: ranges[index] as TickRange,
+    saturates: maxChoiceAge(ranges[index] as TickRange, longest),
     process,
     isTimeless,
     decision: { type: 'choose', process, event: choice.event },

@@ -49,9 +49,9 @@ function validateReadingsAtStart(instance: Instance, { skew, tickMs }: TimedBoun
     for (let reading = 1; reading <= skew; reading++) {
       const other = keysAt(reading * tickMs).findIndex((key, at) => key !== keys[at]);
       if (other < 0) continue;
-      const who = instance.nodes[other]?.id ?? 'a node';
+      const nodeName = instance.nodes[other]?.id ?? 'a node';
       throw new UserError(
-        `${who} reads its clock at startup, which cannot be checked with skew=${skew}; read the clock on a later event, or leave out skew`,
+        `${nodeName} reads its clock at startup, which cannot be checked with skew=${skew}; read the clock on a later event, or leave out skew`,
       );
     }
   }
@@ -66,9 +66,9 @@ class TickTimeModel implements TimeModel {
   readonly #nodes: TimedNodes;
   readonly #links: { readonly column: number; readonly contents: TimedLinkContents }[] = [];
   /** Whether a message stays in flight after its delivery. */
-  readonly #keeps: boolean;
+  readonly #keepsDelivered: boolean;
   /** The cap on stored message ages. Older messages behave the same. */
-  readonly #oldest: number;
+  readonly #maxAge: number;
   /** The first of the nodes' age columns (`#first`), and the column that counts elapsed ticks (`#ticks`). */
   readonly #first: number;
   readonly #ticks: number;
@@ -81,9 +81,9 @@ class TickTimeModel implements TimeModel {
     this.#instance = instance;
     this.#scope = scope;
     this.#bounds = bounds;
-    this.#keeps = keepsDelivered(instance.network);
+    this.#keepsDelivered = keepsDelivered(instance.network);
     // A message that stays in flight after its delivery can be delivered again at any time.
-    this.#oldest = this.#keeps ? bounds.latency.min : saturationAge(bounds.latency);
+    this.#maxAge = this.#keepsDelivered ? bounds.latency.min : saturationAge(bounds.latency);
     this.columns = instance.nodes.length + 1;
     this.#first = fixedColumns(instance);
     this.#ticks = this.#first + instance.nodes.length;
@@ -91,8 +91,8 @@ class TickTimeModel implements TimeModel {
 
   /** One initial assignment for each combination of clock readings. */
   first(nodes: readonly NodeState[]): readonly (readonly number[])[] {
-    const isRead = nodes.map((_, node) => this.#nodes.hasClock(node));
-    return initialReadings(isRead, this.#bounds.skew).map((readings) =>
+    const isClockRead = nodes.map((_, node) => this.#nodes.hasClock(node));
+    return initialReadings(isClockRead, this.#bounds.skew).map((readings) =>
       nodes.map((state, node) =>
         this.#nodes.first(node, this.moves.numberOfNode(node, state), readings[node] as number),
       ),
@@ -101,7 +101,7 @@ class TickTimeModel implements TimeModel {
 
   newLink(column: number): TimedLinkContents {
     const { network } = this.#instance;
-    const contents = new TimedLinkContents(network, this.#scope.copies, this.#oldest);
+    const contents = new TimedLinkContents(network, this.#scope.copies, this.#maxAge);
     this.#links.push({ column, contents });
     return contents;
   }
@@ -123,7 +123,7 @@ class TickTimeModel implements TimeModel {
   }
 
   isDue(age: number): boolean {
-    return !this.#keeps && age >= this.#bounds.latency.max;
+    return !this.#keepsDelivered && age >= this.#bounds.latency.max;
   }
 
   after(node: number, move: Move): readonly number[] {
@@ -132,18 +132,18 @@ class TickTimeModel implements TimeModel {
 
   /** Increments all ages, and branches over every possible advance of each clock. */
   pass(rows: Pick<Rows, 'set'>, emit: () => void): boolean {
-    const { ticks: most } = this.#bounds;
+    const { ticks: maxTicks } = this.#bounds;
     const now = this.#now;
-    const passed = now[this.#ticks] as number;
-    if (passed === most) return false;
+    const elapsedTicks = now[this.#ticks] as number;
+    if (elapsedTicks === maxTicks) return false;
     // Ticks are counted only if the scope limits time. Otherwise, states that differ only in elapsed time are equal.
-    if (most !== undefined) rows.set(this.#ticks, passed + 1);
+    if (maxTicks !== undefined) rows.set(this.#ticks, elapsedTicks + 1);
     for (const { column, contents } of this.#links)
       rows.set(column, contents.afterTick(now[column] as number));
     const pass = (node: number): void => {
       if (node === this.#instance.nodes.length) return emit();
-      for (const later of this.#nodes.afterTick(node, this.#state(node), this.#agesOf(node))) {
-        rows.set(this.#first + node, later);
+      for (const nextAges of this.#nodes.afterTick(node, this.#state(node), this.#agesOf(node))) {
+        rows.set(this.#first + node, nextAges);
         pass(node + 1);
       }
     };
@@ -161,15 +161,18 @@ class TickTimeModel implements TimeModel {
 }
 
 /** All initial clock readings that differ by at most `skew` ticks. A clock that no process reads is 0. */
-function initialReadings(isRead: readonly boolean[], skew: number): readonly (readonly number[])[] {
+function initialReadings(
+  isClockRead: readonly boolean[],
+  skew: number,
+): readonly (readonly number[])[] {
   let all: readonly (readonly number[])[] = [[]];
-  for (const reads of isRead) {
+  for (const reads of isClockRead) {
     const readings = Array.from({ length: reads ? skew + 1 : 1 }, (_, reading) => reading);
     all = all.flatMap((before) => readings.map((reading) => [...before, reading]));
   }
   // Only differences matter, so one clock always starts at 0.
   const isLeast = (readings: readonly number[]): boolean =>
-    !isRead.includes(true) ||
-    readings.some((reading, node) => isRead[node] === true && reading === 0);
+    !isClockRead.includes(true) ||
+    readings.some((reading, node) => isClockRead[node] === true && reading === 0);
   return all.filter(isLeast);
 }

@@ -34,9 +34,9 @@ export function withRandomWalks(
 ): CheckResult {
   // Also walk after an unfinished search with exact key order: such state spaces are often too large, and walks are
   // cheap.
-  const isWorthIt =
+  const shouldWalk =
     result.verdict === 'holds' || (result.verdict === 'unknown' && result.keyOrder === 'exact');
-  if (!isWorthIt || result.timing === 'timed') return result;
+  if (!shouldWalk || result.timing === 'timed') return result;
   if (system.kind === 'transition-system')
     return walkAfterSearch(result, abstractWalkable(system, result));
   // The check may have allowed more copies of a message than its options specified.
@@ -59,15 +59,15 @@ function walkAfterSearch<S, L, V>(result: CheckResult, model: Walkable<S, L, V>)
     Math.max(confirmationBudget.min, result.distinct * confirmationBudget.perState),
   );
   const budget = { steps, length: Math.min(steps, 2 * result.depth + 10) };
-  const { found, ...walked } = walk(
+  const { found, ...statistics } = walk(
     { ...model, properties },
     budget,
     seedrandom.alea('random walks'),
   );
-  if (found === undefined) return { ...result, randomWalks: walked };
+  if (found === undefined) return { ...result, randomWalks: statistics };
   return {
     ...withViolation(result, model, found),
-    randomWalks: { ...walked, violated: found.property.name },
+    randomWalks: { ...statistics, violated: found.property.name },
   };
 }
 

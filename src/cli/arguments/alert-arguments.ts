@@ -4,7 +4,7 @@ import { suggestion } from '../../model/data/errors.ts';
 import { parseDurationMs, type RuleGroup } from '../../monitoring/index.ts';
 import { parseMetricOverride, parseStatusOverride } from '../../monitoring/mapping/overrides.ts';
 import { readAlertmanagerConfig } from '../../monitoring/notifications/alertmanager-config.ts';
-import { actNames } from '../../patterns/incidents/control.ts';
+import { remediationNames } from '../../patterns/incidents/control.ts';
 import { validateRouting } from '../../patterns/incidents/monitored.ts';
 import { incidentSystem } from '../../patterns/incidents/system.ts';
 import type { ActingOptions } from '../../studies/alerts/acting-figures.ts';
@@ -58,7 +58,7 @@ export function parsePrometheusVersion({ prometheus = '2' }: AlertArguments): 2 
 }
 
 export async function parseAnalysis(
-  given: AlertArguments,
+  flags: AlertArguments,
   groups: readonly RuleGroup[],
   io: Io,
 ): Promise<AlertAnalysis> {
@@ -70,17 +70,17 @@ export async function parseAnalysis(
     map = [],
     status = [],
     alertmanager,
-  } = given;
+  } = flags;
   const [scrapeMs, evaluationMs] = [
     parseInterval(scrape, '--scrape'),
     parseInterval(evaluate, '--evaluate'),
   ];
-  const buckets = given.buckets?.split(',').map(Number);
+  const buckets = flags.buckets?.split(',').map(Number);
   if (buckets?.some((bound) => !(bound > 0 && Number.isFinite(bound))))
     throw new UserError(
-      `--buckets is "${given.buckets}"; it must be a list of seconds, such as 0.1,0.5,1`,
+      `--buckets is "${flags.buckets}"; it must be a list of seconds, such as 0.1,0.5,1`,
     );
-  const incident = await resolveIncident(given, io);
+  const incident = await resolveIncident(flags, io);
   const shortestMs = Math.min(
     scrapeMs,
     ...groups.map(({ intervalMs = evaluationMs }) => intervalMs),
@@ -95,9 +95,9 @@ export async function parseAnalysis(
     runs,
     scrapeMs,
     evaluationMs,
-    version: parsePrometheusVersion(given),
-    forMs: given.for?.split(',').map((text) => parseDurationMs(text.trim(), '--for')),
-    detect: given.detect,
+    version: parsePrometheusVersion(flags),
+    forMs: flags.for?.split(',').map((text) => parseDurationMs(text.trim(), '--for')),
+    detect: flags.detect,
     overrides: {
       metrics: map.map(parseMetricOverride),
       statuses: status.map(parseStatusOverride),
@@ -119,24 +119,24 @@ function parseInterval(text: string, option: string): number {
 /** The percent sign is required: 0.5 could mean a half or half a percent. */
 function parsePercentage(text: string | undefined, option: string): number | undefined {
   if (text === undefined) return undefined;
-  const share =
+  const fraction =
     text === '0' ? 0 : /^[\d.]+%$/.test(text) ? Number(text.slice(0, -1)) / 100 : Number.NaN;
-  if (share <= 1) return share;
+  if (fraction <= 1) return fraction;
   throw new UserError(
     `${option} is "${text}"; it must be a percentage from 0% to 100%, such as 0.5%`,
   );
 }
 
 /** Resolves the incident to simulate: a built-in incident, or a scenario of any system. */
-async function resolveIncident(given: AlertArguments, io: Io): Promise<Incident> {
-  const { incident, scenario, seed = 1, minutes = 10, load, latency, set: parameters = {} } = given;
-  if (scenario !== undefined) return customIncident(given, scenario, io);
+async function resolveIncident(flags: AlertArguments, io: Io): Promise<Incident> {
+  const { incident, scenario, seed = 1, minutes = 10, load, latency, set: parameters = {} } = flags;
+  if (scenario !== undefined) return customIncident(flags, scenario, io);
   const name = incident ?? 'dependency-down';
   if (!incidentNames.includes(name))
     throw new UserError(
       `there is no incident "${name}"${suggestion(name, incidentNames)}; for a system of your own, write --incident FILE.ts --scenario NAME`,
     );
-  if (name === serviceDown && given.severity !== undefined)
+  if (name === serviceDown && flags.severity !== undefined)
     throw new UserError(
       `--severity does not apply to ${serviceDown}, in which no request is served`,
     );
@@ -145,8 +145,8 @@ async function resolveIncident(given: AlertArguments, io: Io): Promise<Incident>
   const latencyMs = latency === undefined ? undefined : parseDurationMs(latency, '--latency');
   if (latencyMs !== undefined && (latencyMs < 1 || latencyMs > 20_000))
     throw new UserError(`--latency is ${latency}; it must be from 1ms to 20s`);
-  const baselineErrors = parsePercentage(given.baselineErrors, '--baseline-errors');
-  const severity = parsePercentage(given.severity, '--severity');
+  const baselineErrors = parsePercentage(flags.baselineErrors, '--baseline-errors');
+  const severity = parsePercentage(flags.severity, '--severity');
   return shopIncident(name, {
     seed,
     minutes,
@@ -158,7 +158,7 @@ async function resolveIncident(given: AlertArguments, io: Io): Promise<Incident>
   });
 }
 
-async function customIncident(given: AlertArguments, name: string, io: Io): Promise<Incident> {
+async function customIncident(flags: AlertArguments, name: string, io: Io): Promise<Incident> {
   const {
     incident,
     minutes,
@@ -167,7 +167,7 @@ async function customIncident(given: AlertArguments, name: string, io: Io): Prom
     latency,
     severity,
     set: parameters = {},
-  } = given;
+  } = flags;
   if (incident === undefined)
     throw new UserError('--scenario requires a system; use --incident FILE.ts --scenario NAME');
   const builtIn = { minutes, load, 'baseline-errors': baselineErrors, latency, severity };
@@ -190,11 +190,11 @@ async function customIncident(given: AlertArguments, name: string, io: Io): Prom
  * shop, which can execute the actions.
  */
 export function parseActions(
-  given: AlertArguments,
+  flags: AlertArguments,
   alerts: readonly string[],
   { setup }: Incident,
 ): ActingOptions | undefined {
-  const { act, stay = false, load = 0, baselineErrors, severity } = given;
+  const { act, stay = false, load = 0, baselineErrors, severity } = flags;
   if (act === undefined) {
     if (stay) throw new UserError('--stay requires --act RULE=ACTION');
     return undefined;
@@ -209,22 +209,22 @@ export function parseActions(
     throw new UserError(
       `--act simulates every request, so it cannot be combined with --severity, --baseline-errors or a --load above ${simulatedPerSecond}; --set errorPercent=3 adds errors`,
     );
-  const acts = Object.entries(act).map(([alert, word]) => {
+  const actions = Object.entries(act).map(([alert, actionName]) => {
     if (!alerts.includes(alert))
       throw new UserError(
-        `--act ${alert}=${word}: the rule files define no alert ${alert}${suggestion(alert, alerts)}`,
+        `--act ${alert}=${actionName}: the rule files define no alert ${alert}${suggestion(alert, alerts)}`,
       );
-    const known = actNames.find((name) => name === word);
-    if (known === undefined)
+    const action = remediationNames.find((name) => name === actionName);
+    if (action === undefined)
       throw new UserError(
-        `--act ${alert}=${word}: there is no action "${word}"${suggestion(word, actNames)}; it must be one of ${actNames.join(', ')}`,
+        `--act ${alert}=${actionName}: there is no action "${actionName}"${suggestion(actionName, remediationNames)}; it must be one of ${remediationNames.join(', ')}`,
       );
-    return [alert, known] as const;
+    return [alert, action] as const;
   });
   const { policy = 'none' } = { ...setup.scenario.parameters, ...setup.parameters };
   validateRouting(
     String(policy),
-    acts.map(([, name]) => name),
+    actions.map(([, name]) => name),
   );
-  return { acts: Object.fromEntries(acts), stays: stay };
+  return { acts: Object.fromEntries(actions), stays: stay };
 }

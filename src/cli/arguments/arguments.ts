@@ -6,66 +6,62 @@ export { shellCommand } from '../../reports/page/shell-command.ts';
 
 /** Returns a commander parser that collects `name=value` pairs. Commander calls it once per pair. */
 export function collectPairs(option: string) {
-  return (typed: string, before: Readonly<Record<string, string>> = {}) => {
-    const equals = typed.indexOf('=');
-    if (equals < 1)
+  return (text: string, before: Readonly<Record<string, string>> = {}) => {
+    const equalsIndex = text.indexOf('=');
+    if (equalsIndex < 1)
       throw new UserError(
-        `${option} ${typed} has no "="; write ${option} name=value, and put SYSTEM before it`,
+        `${option} ${text} has no "="; write ${option} name=value, and put SYSTEM before it`,
       );
-    const name = typed.slice(0, equals);
+    const name = text.slice(0, equalsIndex);
     if (Object.hasOwn(before, name))
       throw new UserError(`${option} ${name} is given twice; give it one value`);
-    return Object.fromEntries([...Object.entries(before), [name, typed.slice(equals + 1)]]);
+    return Object.fromEntries([...Object.entries(before), [name, text.slice(equalsIndex + 1)]]);
   };
 }
 
 /** Parses a positive integer up to the given maximum. */
-export function positiveIntegerParser(
-  option: string,
-  unit: string,
-  most = Number.MAX_SAFE_INTEGER,
-) {
-  return (typed: string): number => {
-    const value = Number(typed);
-    if (typed.trim() !== '' && Number.isSafeInteger(value) && value > 0 && value <= most)
+export function positiveIntegerParser(option: string, unit: string, max = Number.MAX_SAFE_INTEGER) {
+  return (text: string): number => {
+    const value = Number(text);
+    if (text.trim() !== '' && Number.isSafeInteger(value) && value > 0 && value <= max)
       return value;
     throw new UserError(
-      `${option} is "${typed}"; it must be a whole number of ${unit}, ${most === Number.MAX_SAFE_INTEGER ? '1 or more' : `from 1 to ${most}`}`,
+      `${option} is "${text}"; it must be a whole number of ${unit}, ${max === Number.MAX_SAFE_INTEGER ? '1 or more' : `from 1 to ${max}`}`,
     );
   };
 }
 
 /** Validates the file name of --picture. An SVG with another format's extension would not open. */
-export function parsePicturePath(typed: string): string {
-  const [format] = /\.(png|jpe?g|gif|webp|pdf)$/i.exec(typed) ?? [];
-  if (format === undefined) return typed;
-  throw new UserError(`--picture is "${typed}"; pictures are SVG, so use a name that ends in .svg`);
+export function parsePicturePath(text: string): string {
+  const [format] = /\.(png|jpe?g|gif|webp|pdf)$/i.exec(text) ?? [];
+  if (format === undefined) return text;
+  throw new UserError(`--picture is "${text}"; pictures are SVG, so use a name that ends in .svg`);
 }
 
 /** Parses `3/200` as shard 3 of 200. */
-export function parseShard(typed: string): { readonly index: number; readonly of: number } {
-  const [index = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(typed)?.slice(1) ?? []).map(Number);
+export function parseShard(text: string): { readonly index: number; readonly of: number } {
+  const [index = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text)?.slice(1) ?? []).map(Number);
   if (index >= 1 && index <= of && Number.isSafeInteger(of)) return { index, of };
   throw new UserError(
-    `--shard is "${typed}"; it must be I/N with I from 1 to N, such as 3/200 for the third of 200 shards`,
+    `--shard is "${text}"; it must be I/N with I from 1 to N, such as 3/200 for the third of 200 shards`,
   );
 }
 
 /** Parses a positive number. */
 export function parsePositiveNumber(option: string, unit: string) {
-  return (typed: string): number => {
-    const value = Number(typed);
-    if (typed.trim() !== '' && Number.isFinite(value) && value > 0) return value;
-    throw new UserError(`${option} is "${typed}"; it must be a number of ${unit} above zero`);
+  return (text: string): number => {
+    const value = Number(text);
+    if (text.trim() !== '' && Number.isFinite(value) && value > 0) return value;
+    throw new UserError(`${option} is "${text}"; it must be a number of ${unit} above zero`);
   };
 }
 
 /** Parses `--seed`. Digits are read as a number, so that `--seed 7` and `seed: 7` give the same run. */
-export function parseSeed(typed: string): number | string {
-  if (typed === '')
+export function parseSeed(text: string): number | string {
+  if (text === '')
     throw new UserError('--seed is empty; give an integer or a string, such as --seed 1');
-  const value = Number(typed);
-  return /^-?\d+$/.test(typed) && Number.isSafeInteger(value) ? value : typed;
+  const value = Number(text);
+  return /^-?\d+$/.test(text) && Number.isSafeInteger(value) ? value : text;
 }
 
 /**
@@ -81,26 +77,26 @@ const crashPointSyntax =
   'NODE@before:N:MESSAGE or NODE@after:N:MESSAGE, such as coordinator@before:1:COMMIT';
 
 /** Reads `NODE@before|after:N:MESSAGE`, `NODE` or `all`. Names are looked up later, in the system. */
-export function parseCrashRequest(typed: string, forMs: number | undefined): CrashRequest {
-  const at = typed.indexOf('@');
+export function parseCrashRequest(text: string, forMs: number | undefined): CrashRequest {
+  const at = text.indexOf('@');
   if (at < 0) {
-    if (typed === '')
+    if (text === '')
       throw new UserError(`--crash is empty; write ${crashPointSyntax}, NODE, or all`);
-    return { kind: 'table', node: typed === 'all' ? undefined : typed };
+    return { kind: 'table', node: text === 'all' ? undefined : text };
   }
-  const node = typed.slice(0, at);
-  const [moment = '', nth = '', ...message] = typed.slice(at + 1).split(':');
-  const refuse = (what: string): never => {
-    throw new UserError(`--crash ${typed}: ${what}; write ${crashPointSyntax}`);
+  const node = text.slice(0, at);
+  const [moment = '', nth = '', ...message] = text.slice(at + 1).split(':');
+  const reject = (reason: string): never => {
+    throw new UserError(`--crash ${text}: ${reason}; write ${crashPointSyntax}`);
   };
-  if (node === '') return refuse('the node is missing');
+  if (node === '') return reject('the node is missing');
   if (moment !== 'before' && moment !== 'after')
-    return refuse(`"${moment}" is neither before nor after`);
+    return reject(`"${moment}" is neither before nor after`);
   const count = Number(nth);
   if (!/^\d+$/.test(nth) || !Number.isSafeInteger(count) || count < 1)
-    return refuse(`"${nth}" is not a valid occurrence number; they start at 1`);
+    return reject(`"${nth}" is not a valid occurrence number; they start at 1`);
   const name = message.join(':');
-  if (name === '') return refuse('the message is missing');
+  if (name === '') return reject('the message is missing');
   const point = { moment, nth: count, message: name } as const;
   const fault: CrashFault = { fault: 'crash', node, point };
   return { kind: 'point', fault: forMs === undefined ? fault : { ...fault, forMs } };

@@ -15,12 +15,12 @@ const observedGoal =
   ({ observed }: View): boolean =>
     goal(observed as O);
 
-const isSeveral = (values: readonly unknown[]): boolean => new Set(values).size > 1;
+const hasDistinctValues = (values: readonly unknown[]): boolean => new Set(values).size > 1;
 
 const paxosGoals = {
   'a decision': observedGoal<ObservedPaxos>(({ decided }) => Object.keys(decided).length > 0),
   'votes in two ballots': observedGoal<ObservedPaxos>(({ votes }) =>
-    isSeveral(votes.map(({ ballot }) => ballot)),
+    hasDistinctValues(votes.map(({ ballot }) => ballot)),
   ),
 };
 const commandApplied = observedGoal<ObservedMultiPaxos | ObservedRaft>(({ proposed, applied }) =>
@@ -29,10 +29,12 @@ const commandApplied = observedGoal<ObservedMultiPaxos | ObservedRaft>(({ propos
 const multiPaxosGoals = {
   'a committed command': commandApplied,
   'votes in two ballots': observedGoal<ObservedMultiPaxos>(({ votes }) =>
-    isSeveral(votes.map(({ ballot }) => ballot)),
+    hasDistinctValues(votes.map(({ ballot }) => ballot)),
   ),
 };
-const failoverGoal = observedGoal<ObservedRaft>(({ leaders }) => isSeveral(Object.values(leaders)));
+const failoverGoal = observedGoal<ObservedRaft>(({ leaders }) =>
+  hasDistinctValues(Object.values(leaders)),
+);
 const raftGoals = { 'a committed command': commandApplied, 'a failover': failoverGoal };
 const commitGoals = {
   'a commit': observedGoal<ObservedCommit>(({ decided }) =>

@@ -33,53 +33,53 @@ export interface CheckArguments {
 }
 
 /** Rejects the options that this kind of system does not support. */
-export function validateCheckArguments(named: NamedSystem, given: CheckArguments): void {
-  const { typed } = named;
-  const { trace } = given;
-  if (named.system.kind === 'transition-system' && trace !== undefined)
+export function validateCheckArguments(subject: NamedSystem, flags: CheckArguments): void {
+  const { typed } = subject;
+  const { trace } = flags;
+  if (subject.system.kind === 'transition-system' && trace !== undefined)
     throw new UserError(
-      `--trace ${trace} writes a run file, but "${named.system.name}" is an abstract system, which has no runs; ` +
+      `--trace ${trace} writes a run file, but "${subject.system.name}" is an abstract system, which has no runs; ` +
         'use --json to get its counterexamples',
     );
-  if (named.system.kind === 'transition-system' && given.workload !== undefined)
+  if (subject.system.kind === 'transition-system' && flags.workload !== undefined)
     throw new UserError(
-      `--workload ${given.workload} needs clients, but "${named.system.name}" is an abstract system, which has ` +
+      `--workload ${flags.workload} needs clients, but "${subject.system.name}" is an abstract system, which has ` +
         'none; leave it out',
     );
-  if (named.isCode && given.save !== undefined)
+  if (subject.isCode && flags.save !== undefined)
     throw new UserError(
       `--save cannot store the states of ${typed}, which are objects of its code; leave it out`,
     );
 }
 
 export async function checkRequestOf(
-  named: NamedSystem,
-  given: CheckArguments,
+  subject: NamedSystem,
+  flags: CheckArguments,
   io: Io,
 ): Promise<CheckRequest> {
   return {
-    typed: named.typed,
+    typed: subject.typed,
     cwd: io.cwd,
-    undo: given.undo,
-    parameters: withEngine(named, given.set ?? {}, given.scope ?? {}),
+    undo: flags.undo,
+    parameters: withEngine(subject, flags.set ?? {}, flags.scope ?? {}),
     asked: {
-      ...(await workloadArgument(given.workload, io)),
-      ...(given.safetyOnly === true && { safetyOnly: true }),
-      ...(given.skip !== undefined && { properties: propertiesWithout(named, given.skip) }),
+      ...(await workloadArgument(flags.workload, io)),
+      ...(flags.safetyOnly === true && { safetyOnly: true }),
+      ...(flags.skip !== undefined && { properties: propertiesWithout(subject, flags.skip) }),
     },
-    timing: parseTiming(given.timing),
-    scope: given.scope ?? {},
-    maxStates: given.maxStates,
-    maxSeconds: given.maxSeconds,
-    counterexamples: given.counterexamples,
-    store: given.fingerprints === true ? 'fingerprints' : 'exact',
-    order: given.depthFirst === true ? 'depth-first' : 'breadth-first',
-    symmetry: given.symmetry === true,
-    exactKeyOrder: given.exactKeyOrder === true,
-    isDefault: searchFlags.every((flag) => isAbsent(given[flag])),
-    workers: given.workers,
-    save: given.save,
-    isToBeConfirmed: given.confirm !== undefined,
+    timing: parseTiming(flags.timing),
+    scope: flags.scope ?? {},
+    maxStates: flags.maxStates,
+    maxSeconds: flags.maxSeconds,
+    counterexamples: flags.counterexamples,
+    store: flags.fingerprints === true ? 'fingerprints' : 'exact',
+    order: flags.depthFirst === true ? 'depth-first' : 'breadth-first',
+    symmetry: flags.symmetry === true,
+    exactKeyOrder: flags.exactKeyOrder === true,
+    isDefault: searchFlags.every((flag) => isAbsent(flags[flag])),
+    workers: flags.workers,
+    save: flags.save,
+    isToBeConfirmed: flags.confirm !== undefined,
   };
 }
 
@@ -112,11 +112,11 @@ function propertiesWithout({ system }: NamedSystem, skip: readonly string[]): re
   return all.filter((property) => !skipped.includes(property)).map(({ name }) => name);
 }
 
-function parseTiming(typed: string | undefined): Timing | undefined {
-  const legal: readonly (string | undefined)[] = ['asynchronous', 'synchronous', 'timed'];
-  if (typed === undefined || legal.includes(typed)) return typed as Timing | undefined;
+function parseTiming(text: string | undefined): Timing | undefined {
+  const validTimings: readonly (string | undefined)[] = ['asynchronous', 'synchronous', 'timed'];
+  if (text === undefined || validTimings.includes(text)) return text as Timing | undefined;
   throw new UserError(
-    `--timing is "${typed}"; it must be asynchronous (timers fire at any moment), synchronous or timed`,
+    `--timing is "${text}"; it must be asynchronous (timers fire at any moment), synchronous or timed`,
   );
 }
 
@@ -133,27 +133,27 @@ export function isPlainSearch({
   return [counterexamples, fingerprints, depthFirst, save].every((one) => one === undefined);
 }
 
-export function reproduceCommand({ typed }: NamedSystem, given: CheckArguments, io: Io): string {
+export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, io: Io): string {
   const args = ['check', typed];
-  for (const [name, value] of Object.entries(given.set ?? {}))
+  for (const [name, value] of Object.entries(flags.set ?? {}))
     args.push('--set', `${name}=${value}`);
-  for (const [name, value] of Object.entries(given.undo ?? {}))
+  for (const [name, value] of Object.entries(flags.undo ?? {}))
     args.push('--undo', `${name}=${value}`);
-  if (given.workload !== undefined) args.push('--workload', given.workload);
-  if (given.timing !== undefined) args.push('--timing', given.timing);
-  for (const [name, value] of Object.entries(given.scope ?? {}))
+  if (flags.workload !== undefined) args.push('--workload', flags.workload);
+  if (flags.timing !== undefined) args.push('--timing', flags.timing);
+  for (const [name, value] of Object.entries(flags.scope ?? {}))
     args.push('--scope', `${name}=${value}`);
-  if (given.maxStates !== undefined) args.push('--max-states', String(given.maxStates));
-  if (given.maxSeconds !== undefined) args.push('--max-seconds', String(given.maxSeconds));
-  if (given.confirm !== undefined) args.push('--confirm', given.confirm);
-  if (given.counterexamples !== undefined)
-    args.push('--counterexamples', String(given.counterexamples));
-  if (given.fingerprints === true) args.push('--fingerprints');
-  if (given.depthFirst === true) args.push('--depth-first');
-  if (given.save !== undefined) args.push('--save', given.save);
-  if (given.safetyOnly === true) args.push('--safety-only');
-  if (given.skip !== undefined) args.push('--skip', ...given.skip);
-  if (given.exactKeyOrder === true) args.push('--exact-key-order');
-  if (given.symmetry === true) args.push('--symmetry');
+  if (flags.maxStates !== undefined) args.push('--max-states', String(flags.maxStates));
+  if (flags.maxSeconds !== undefined) args.push('--max-seconds', String(flags.maxSeconds));
+  if (flags.confirm !== undefined) args.push('--confirm', flags.confirm);
+  if (flags.counterexamples !== undefined)
+    args.push('--counterexamples', String(flags.counterexamples));
+  if (flags.fingerprints === true) args.push('--fingerprints');
+  if (flags.depthFirst === true) args.push('--depth-first');
+  if (flags.save !== undefined) args.push('--save', flags.save);
+  if (flags.safetyOnly === true) args.push('--safety-only');
+  if (flags.skip !== undefined) args.push('--skip', ...flags.skip);
+  if (flags.exactKeyOrder === true) args.push('--exact-key-order');
+  if (flags.symmetry === true) args.push('--symmetry');
   return `${io.calledAs} ${shellCommand(args)}`;
 }

@@ -87,16 +87,16 @@ interface CheckContext {
 /** Runs the check in this thread, with helper threads. Loads the system by name unless the caller passes it. */
 export async function executeCheck(
   request: CheckRequest,
-  watch: StopCallback,
+  shouldStop: StopCallback,
   { named: loaded, threads = 1, onStage = () => {} }: CheckContext = {},
 ): Promise<CheckResponse> {
   const { typed, cwd, parameters, timing, scope, maxStates, maxSeconds, counterexamples } = request;
   const { store, order, symmetry, exactKeyOrder = false } = request;
-  const named = loaded ?? (await namedSystem(typed, cwd, request.undo));
+  const subject = loaded ?? (await namedSystem(typed, cwd, request.undo));
   const saved =
-    request.save === undefined ? undefined : await openSavedCheck(request.save, request, named);
-  const began = performance.now();
-  const seconds = (): number => Math.round(performance.now() - began) / 1000;
+    request.save === undefined ? undefined : await openSavedCheck(request.save, request, subject);
+  const startedAt = performance.now();
+  const seconds = (): number => Math.round(performance.now() - startedAt) / 1000;
   let stop: StopReason | undefined;
   const options = {
     ...request.asked,
@@ -105,20 +105,20 @@ export async function executeCheck(
     ...(timing === undefined ? {} : { timing }),
     ...(maxStates === undefined ? {} : { maxStates }),
     pulse: (progress: Progress) => {
-      if (watch(progress)) stop = 'interrupt';
+      if (shouldStop(progress)) stop = 'interrupt';
       else if (maxSeconds !== undefined && seconds() >= maxSeconds) stop = 'seconds';
       return stop === undefined;
     },
   };
   const stagedOptions = { pulse: options.pulse, threads, onStage };
-  const { system } = named;
+  const { system } = subject;
   try {
-    const stages = request.isDefault === true ? await stagesOf(named) : undefined;
+    const stages = request.isDefault === true ? await stagesOf(subject) : undefined;
     if (stages !== undefined && system.kind === 'system')
       return { ...checkInStages(system, stages, stagedOptions), seconds: seconds(), stop };
     // The state count is compared with Spin's, so the search must visit every state.
     const unreduced = request.isToBeConfirmed ? { reduce: false, stopAtViolation: false } : {};
-    const checked = check(named.system, {
+    const checked = check(subject.system, {
       ...options,
       ...unreduced,
       store,
@@ -141,13 +141,13 @@ export async function executeCheck(
     if (!request.isToBeConfirmed || !result.complete) return response;
     // On a lossless network, the check may have raised the limit on equal messages above the requested one.
     const copies = result.scope && { scope: { ...scope, copies: result.scope.copies } };
-    const model = exportPromela(named.system, {
+    const model = exportPromela(subject.system, {
       ...options,
       ...copies,
       exactKeyOrder: result.keyOrder === 'exact',
     });
     return model === undefined ? response : { ...response, model };
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
 }

@@ -69,8 +69,8 @@ function hashPackageCode(): string {
   return hashOf([version, ...files.map((name) => readFileSync(join(folder, name)))]);
 }
 
-function hashOf(texts: readonly (string | Buffer)[]): string {
+function hashOf(contents: readonly (string | Buffer)[]): string {
   const hash = createHash('sha256');
-  for (const text of texts) hash.update(text);
+  for (const text of contents) hash.update(text);
   return hash.digest('hex');
 }

@@ -6,24 +6,26 @@ import { isModule, loadExports } from './system-argument.ts';
 import { pathOf } from './workflow-argument.ts';
 
 /** Whether the argument is a module path, with or without an `#export` suffix. */
-export const isCompositionFile = (typed: string): boolean => isModule(pathOf(typed));
+export const isCompositionFile = (specifier: string): boolean => isModule(pathOf(specifier));
 
 export interface NamedComposition {
   readonly name: string;
   readonly composition: Composition;
 }
 
-export async function loadComposition(typed: string, cwd: string): Promise<NamedComposition> {
-  const path = pathOf(typed);
-  const wanted = typed.slice(path.length + 1);
+export async function loadComposition(specifier: string, cwd: string): Promise<NamedComposition> {
+  const path = pathOf(specifier);
+  const exportName = specifier.slice(path.length + 1);
   const { exported } = await loadExports(path, cwd);
   const all = Object.entries((exported ?? {}) as Readonly<Record<string, unknown>>).flatMap(
     ([name, value]) => (isComposition(value) ? [{ name, composition: value }] : []),
   );
   const names = all.map(({ name }) => name);
-  const [first, second] = wanted === '' ? all : all.filter(({ name }) => name === wanted);
+  const [first, second] = exportName === '' ? all : all.filter(({ name }) => name === exportName);
   if (first === undefined && names.length > 0)
-    throw new UserError(`${path} exports no composition "${wanted}"${suggestion(wanted, names)}`);
+    throw new UserError(
+      `${path} exports no composition "${exportName}"${suggestion(exportName, names)}`,
+    );
   if (first === undefined)
     throw new UserError(
       `${path} exports no composition; write \`export const order = sequence(task('stock'), task('payments'))\``,

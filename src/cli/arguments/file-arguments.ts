@@ -24,24 +24,24 @@ const outputOptions = ['trace', 'picture', 'export', 'out', 'save', 'sarif', 'se
 /** Rejects an output that is also an input or another output. `args` are the positional arguments. */
 export async function validateFileArguments(
   args: readonly string[],
-  given: Readonly<Record<string, unknown>>,
+  flags: Readonly<Record<string, unknown>>,
   cwd: string,
 ): Promise<void> {
-  const named = (options: readonly string[]) =>
+  const pathsFor = (options: readonly string[]) =>
     options.flatMap((option) =>
-      pathsOf(given[option]).map((path) => ({ path, name: `--${option} ${path}` })),
+      pathsOf(flags[option]).map((path) => ({ path, name: `--${option} ${path}` })),
     );
   // An argument without an extension may be a built-in name. If it is a file, it is registered as an input when it is
   // read.
   for (const { path, name } of [
     ...args.map((path) => ({ path, name: path })),
-    ...named(inputOptions),
+    ...pathsFor(inputOptions),
   ])
     if (path.includes('.')) addInput(resolve(cwd, path.replace(/#[^/\\]*$/, '')), name);
-  const written = named(outputOptions);
-  for (const [index, { path, name }] of written.entries()) {
+  const outputs = pathsFor(outputOptions);
+  for (const [index, { path, name }] of outputs.entries()) {
     await assertNotInput(resolve(cwd, path), name);
-    for (const other of written.slice(0, index))
+    for (const other of outputs.slice(0, index))
       if (await isSameOutput(resolve(cwd, path), resolve(cwd, other.path)))
         throw new UserError(`${name} would overwrite ${other.name}; choose another name`);
   }
@@ -63,6 +63,6 @@ async function isSameOutput(one: string, other: string): Promise<boolean> {
 /** The canonical path of a file that does not exist yet. Windows and macOS ignore case by default. */
 async function canonicalNewPath(path: string): Promise<string> {
   const folder = await realpath(dirname(path)).catch(() => dirname(path));
-  const full = join(folder, basename(path));
-  return ['win32', 'darwin'].includes(process.platform) ? full.toLowerCase() : full;
+  const fullPath = join(folder, basename(path));
+  return ['win32', 'darwin'].includes(process.platform) ? fullPath.toLowerCase() : fullPath;
 }

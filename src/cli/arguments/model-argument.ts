@@ -16,27 +16,27 @@ export interface NamedModel {
 }
 
 /** Finds or loads the model. Throws a {@link UserError} when there is none. */
-export async function loadModel(typed: string, cwd: string): Promise<NamedModel> {
-  const isModule = [...typeScriptExtensions, ...javaScriptExtensions].includes(extname(typed));
-  if (!isModule && !/[/\\]/.test(typed))
-    return { typed, model: builtInModel(typed), module: undefined };
-  const path = resolve(cwd, typed);
+export async function loadModel(specifier: string, cwd: string): Promise<NamedModel> {
+  const isModule = [...typeScriptExtensions, ...javaScriptExtensions].includes(extname(specifier));
+  if (!isModule && !/[/\\]/.test(specifier))
+    return { typed: specifier, model: builtInModel(specifier), module: undefined };
+  const path = resolve(cwd, specifier);
   const source = await readFile(path).catch((error: unknown) => {
-    throw readError(typed, error, cwd);
+    throw readError(specifier, error, cwd);
   });
   if (!isModule)
     throw new UserError(
-      `${typed} is not a module; a model is in a file that ends in .ts, .mts, .js or .mjs and exports \`model\``,
+      `${specifier} is not a module; a model is in a file that ends in .ts, .mts, .js or .mjs and exports \`model\``,
     );
-  assertUtf8Module(source, typed);
+  assertUtf8Module(source, specifier);
   const module = createHash('sha256').update(source).digest('hex');
-  const exported = (await loadModule(path, typed, module)) as Readonly<Record<string, unknown>>;
+  const exported = (await loadModule(path, specifier, module)) as Readonly<Record<string, unknown>>;
   const names = Object.keys(exported).filter((name) => name !== 'default');
   const { model } = exported;
   if (model === undefined)
     throw new UserError(
-      `${typed} does not export \`model\` (it exports ${names.join(', ') || 'nothing'}); write \`export const model = { name, init, step }\``,
+      `${specifier} does not export \`model\` (it exports ${names.join(', ') || 'nothing'}); write \`export const model = { name, init, step }\``,
     );
-  assertModel(model, `the model of ${typed}`);
-  return { typed, model, module };
+  assertModel(model, `the model of ${specifier}`);
+  return { typed: specifier, model, module };
 }

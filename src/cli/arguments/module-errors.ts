@@ -35,7 +35,7 @@ const knownErrors: readonly (readonly [RegExp, Explanation])[] = [
   [/^Cannot find module '([^']+)'/, ([file = ''], _, path) => missingFileHint(file, path)],
   [
     /^Package subpath '\.\/([^']+)' is not defined .*counterpoint|^Package subpath '\.\/([^']+)' is/,
-    ([ours, other]) => missingSubpathHint(ours ?? other ?? ''),
+    ([subpath, other]) => missingSubpathHint(subpath ?? other ?? ''),
   ],
   [
     /module '([^']+)' does not provide an export named '([^']+)'/,
@@ -43,8 +43,8 @@ const knownErrors: readonly (readonly [RegExp, Explanation])[] = [
       const module =
         examplePackages.find((one) => from === one || from.includes(`/${one}/`)) ?? from;
       const names = exportsByPackage[module] ?? similarExports(name);
-      const meant = closestName(name, names);
-      const hint = meant === undefined ? '' : `; did you mean "${meant}"?`;
+      const closest = closestName(name, names);
+      const hint = closest === undefined ? '' : `; did you mean "${closest}"?`;
       return `it imports "${name}", which ${basename(module)} does not export${hint}`;
     },
   ],
@@ -52,8 +52,8 @@ const knownErrors: readonly (readonly [RegExp, Explanation])[] = [
     // The same error in a module that is loaded as CommonJS.
     /^\(0\s?, import_[\w$]+\.([\w$]+)\) is not a function$/,
     ([name = '']) => {
-      const meant = closestName(name, similarExports(name));
-      return `it imports "${name}", which is not exported${meant === undefined ? '' : `; did you mean "${meant}"?`}`;
+      const closest = closestName(name, similarExports(name));
+      return `it imports "${name}", which is not exported${closest === undefined ? '' : `; did you mean "${closest}"?`}`;
     },
   ],
   [/^([\w$]+) is not defined$/, ([name = ''], source) => undefinedNameHint(name, source)],
@@ -94,20 +94,20 @@ export function describeLoadError(error: unknown, path: string, source: string):
 /** The hint for a module that does not export `system`. */
 export async function missingSystemHint(
   exports: Readonly<Record<string, unknown>>,
-  typed: string,
+  specifier: string,
 ): Promise<string> {
   const isSystem = (value: unknown): boolean =>
     /^(?:transition-)?system$/.test(String((value as { readonly kind?: unknown } | null)?.kind));
-  const { default: standard, ...named } = exports;
-  const inner = (standard as { readonly default?: unknown } | null | undefined)?.default;
-  if (isSystem(standard) || isSystem(inner))
+  const { default: defaultExport, ...namedExports } = exports;
+  const inner = (defaultExport as { readonly default?: unknown } | null | undefined)?.default;
+  if (isSystem(defaultExport) || isSystem(inner))
     return '(its system is the default export); write `export const system = defineSystem({ ... })` instead of `export default`';
-  const names = Object.keys(named).filter((name) => name !== 'module.exports');
-  const other = names.find((name) => isSystem(named[name]));
+  const names = Object.keys(namedExports).filter((name) => name !== 'module.exports');
+  const other = names.find((name) => isSystem(namedExports[name]));
   const { isComposition } = await import('../../patterns/composition/plan.ts');
-  const composition = names.find((name) => isComposition(named[name]));
+  const composition = names.find((name) => isComposition(namedExports[name]));
   if (other === undefined && composition !== undefined)
-    return `(its \`${composition}\` is a composition); \`workflow ${typed}\` checks it`;
+    return `(its \`${composition}\` is a composition); \`workflow ${specifier}\` checks it`;
   return other === undefined
     ? `(it exports ${names.join(', ') || 'nothing'}); write \`export const system = defineSystem({ ... })\``
     : `(its system is exported as \`${other}\`); write \`export const system\``;
@@ -116,10 +116,10 @@ export async function missingSystemHint(
 function missingPackageHint(name: string): string {
   if (name === 'counterpoint' || name.startsWith('counterpoint/'))
     return 'it imports "counterpoint", which is not installed in its folder; move it into a project that has counterpoint, or install it there from its git repository (it is not on npm)';
-  const meant = closestName(name, examplePackages);
-  return meant === undefined || meant === name
+  const closest = closestName(name, examplePackages);
+  return closest === undefined || closest === name
     ? `it imports "${name}", which is not installed in its folder; run npm install ${name} there`
-    : `it imports "${name}", which is not installed; did you mean "${meant}"?`;
+    : `it imports "${name}", which is not installed; did you mean "${closest}"?`;
 }
 
 /**
@@ -134,8 +134,8 @@ function missingFileHint(file: string, path: string): string {
   const folder = dirname(file);
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const others = names.filter((name) => name !== basename(path));
-  const meant = closestName(basename(file), others);
-  const hint = meant === undefined ? '' : `; did you mean "${meant}"?`;
+  const closest = closestName(basename(file), others);
+  const hint = closest === undefined ? '' : `; did you mean "${closest}"?`;
   return `it imports "${basename(file)}", and there is no such file${hint}`;
 }
 
@@ -151,8 +151,8 @@ function undefinedNameHint(name: string, source: string): string {
   if (from !== undefined)
     return `${name} is not defined; write import { ${name} } from '${from}' at its top`;
   const isQuoted = new RegExp(`['"]${name.replaceAll('$', '\\$')}['"]`).test(source);
-  const meant = isQuoted ? undefined : closestName(name, similarExports(name));
-  return `${name} is not defined${meant === undefined ? '; declare it, or put it in quotes if it is a string' : `; did you mean "${meant}"?`}`;
+  const closest = isQuoted ? undefined : closestName(name, similarExports(name));
+  return `${name} is not defined${closest === undefined ? '; declare it, or put it in quotes if it is a string' : `; did you mean "${closest}"?`}`;
 }
 
 function similarExports(name: string): readonly string[] {
@@ -165,11 +165,11 @@ function similarExports(name: string): readonly string[] {
 function similarStatesHint(state: string, source: string): string {
   const objects = [...source.matchAll(/['"]?([\w-]+)['"]?\s*:\s*\{/g)].map(([, name = '']) => name);
   const fields = ['states', 'on', 'after', 'always', 'context', 'types', 'delays', 'guards'];
-  const meant = closestName(
+  const closest = closestName(
     state,
     objects.filter((name) => !fields.includes(name) && name !== state),
   );
-  return meant === undefined
+  return closest === undefined
     ? '; a target must be a sibling state, ".child" or "#id.state"'
-    : `; did you mean "${meant}"?`;
+    : `; did you mean "${closest}"?`;
 }

@@ -17,12 +17,12 @@ export const relativePath = /['"`](\.{1,2}\/[^'"`\n]+)['"`]/g;
 const fileName = /['"`](\.{1,2}\/[^'"`\n]+|[^'"`\s]+\.\w+)['"`]/g;
 
 /** Registers the module and the files that it references as inputs, so that no output overwrites them. */
-export function addModuleInputs(path: string, typed: string): void {
-  addInput(path, typed);
+export function addModuleInputs(path: string, specifier: string): void {
+  addInput(path, specifier);
   addInputSearch(async () => {
-    const named = await moduleFiles(path, fileName);
-    const files = [...named.keys(), ...loadedFiles];
-    return new Map(files.map((file) => [file, `${basename(file)}, which ${typed} uses`]));
+    const referenced = await moduleFiles(path, fileName);
+    const files = [...referenced.keys(), ...loadedFiles];
+    return new Map(files.map((file) => [file, `${basename(file)}, which ${specifier} uses`]));
   });
 }
 
@@ -44,10 +44,10 @@ export async function moduleFiles(
     files.set(path, text);
     if (/\.(?![cm]?[jt]sx?$)\w+$/.test(path)) return true;
     for (const [, name = ''] of text.matchAll(reference)) {
-      const named = resolve(dirname(path), name);
-      const candidates = [...extensions, ...indexFiles].map((ending) => named + ending);
+      const basePath = resolve(dirname(path), name);
+      const candidates = [...extensions, ...indexFiles].map((suffix) => basePath + suffix);
       // A `.js` import may refer to a `.ts` file.
-      for (const one of [...candidates, named.replace(/js$/, 'ts')]) if (await add(one)) break;
+      for (const one of [...candidates, basePath.replace(/js$/, 'ts')]) if (await add(one)) break;
     }
     return true;
   };
@@ -57,8 +57,8 @@ export async function moduleFiles(
 
 /** The SHA-256 of the module, followed by `+` and a hash of its local imports if it has any. */
 export async function moduleHash(path: string, source: Uint8Array): Promise<string> {
-  const own = createHash('sha256').update(source).digest('hex');
+  const moduleDigest = createHash('sha256').update(source).digest('hex');
   const [, ...imports] = (await moduleFiles(path, relativeImport)).values();
-  if (imports.length === 0) return own;
-  return `${own}+${createHash('sha256').update(JSON.stringify(imports)).digest('hex').slice(0, 16)}`;
+  if (imports.length === 0) return moduleDigest;
+  return `${moduleDigest}+${createHash('sha256').update(JSON.stringify(imports)).digest('hex').slice(0, 16)}`;
 }

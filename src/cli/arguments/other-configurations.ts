@@ -38,6 +38,6 @@ export async function checkEachConfiguration(
     if (maxSeconds !== undefined)
       maxSeconds = Math.max(maxSeconds / 2, maxSeconds - response.seconds);
   }
-  const answer = await runCheck({ ...request, maxSeconds });
-  return alsoChecked.length === 0 ? answer : { ...answer, alsoChecked };
+  const otherResponse = await runCheck({ ...request, maxSeconds });
+  return alsoChecked.length === 0 ? otherResponse : { ...otherResponse, alsoChecked };
 }

@@ -23,11 +23,11 @@ export class SystemUnavailable extends UserError {
 }
 
 export async function systemOfFile(file: RunFile, path: string, io: Io): Promise<NamedSystem> {
-  const typed = file.header.system;
+  const specifier = file.header.system;
   const loadedAs = await locateSystem(file, path, io);
   try {
-    const named = await namedSystem(loadedAs, io.cwd);
-    return loadedAs === typed ? named : { ...named, typed, loadedAs };
+    const subject = await namedSystem(loadedAs, io.cwd);
+    return loadedAs === specifier ? subject : { ...subject, typed: specifier, loadedAs };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const unavailable = new SystemUnavailable(
@@ -37,7 +37,7 @@ export async function systemOfFile(file: RunFile, path: string, io: Io): Promise
     const source = await readFile(location).catch(() => undefined);
     if (source !== undefined && !(error instanceof ModuleLoadError)) {
       const module = await moduleHash(location, source);
-      unavailable.opened = openRejectedRun(file, { named: typed, module }, error.message);
+      unavailable.opened = openRejectedRun(file, { named: specifier, module }, error.message);
     }
     throw unavailable;
   }

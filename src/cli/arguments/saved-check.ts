@@ -35,11 +35,11 @@ export interface SavedCheck {
 export async function openSavedCheck(
   file: string,
   request: CheckIdentityOptions,
-  named: NamedSystem,
+  subject: NamedSystem,
 ): Promise<SavedCheck> {
   const path = resolve(request.cwd, file);
-  const identity = checkIdentity(request, named);
-  const code = await codeFingerprint(named, request.cwd);
+  const identity = checkIdentity(request, subject);
+  const code = await codeFingerprint(subject, request.cwd);
   const metadata = { ...identity, ...code };
   const before = openSearchFile(path, file);
   if (before !== undefined) rejectMismatch(file, before.about, identity, code);

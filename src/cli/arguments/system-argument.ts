@@ -47,11 +47,11 @@ export function requireMachines({ typed, system }: NamedSystem): AnySystem {
 }
 
 /** Throws the BPMN-specific error if this abstract system was read from a workflow file. */
-export function rejectBpmn(typed: string): void {
-  if (!isWorkflowFile(typed)) return;
+export function rejectBpmn(specifier: string): void {
+  if (!isWorkflowFile(specifier)) return;
   throw new UserError(
-    `${typed} is in BPMN, which does not say how long steps take or how often they fail, so it cannot be ` +
-      `simulated; \`check ${typed}\` explores every path through the process`,
+    `${specifier} is in BPMN, which does not say how long steps take or how often they fail, so it cannot be ` +
+      `simulated; \`check ${specifier}\` explores every path through the process`,
   );
 }
 
@@ -59,22 +59,22 @@ export const typeScriptExtensions = ['.ts', '.mts', '.cts'];
 export const javaScriptExtensions = ['.js', '.mjs', '.cjs'];
 
 /** Whether the name has the extension of a module. */
-export function isModule(typed: string): boolean {
-  return [...typeScriptExtensions, ...javaScriptExtensions].includes(extname(typed));
+export function isModule(specifier: string): boolean {
+  return [...typeScriptExtensions, ...javaScriptExtensions].includes(extname(specifier));
 }
 
 /** Finds or loads the system. Throws a {@link UserError} when there is none. */
 export async function namedSystem(
-  typed: string,
+  specifier: string,
   cwd: string,
   undo?: Readonly<Record<string, string>>,
 ): Promise<NamedSystem> {
-  if (isWorkflowFile(typed)) return namedWorkflow(typed, cwd, undo);
-  if (undo !== undefined) throw undoOptionError(typed);
-  if (await isUserCode(typed, cwd, 'system')) {
+  if (isWorkflowFile(specifier)) return namedWorkflow(specifier, cwd, undo);
+  if (undo !== undefined) throw undoOptionError(specifier);
+  if (await isUserCode(specifier, cwd, 'system')) {
     const { program, samples, hash, assumptions } = await (
       await import('../code/load.ts')
-    ).loadCode(typed, cwd);
+    ).loadCode(specifier, cwd);
     const { programSystem } = await import('../../code/system.ts');
     const { analyse } = await import('../../code/analysis.ts');
     const explain = (): readonly string[] => {
@@ -85,48 +85,63 @@ export async function namedSystem(
         ...assumptions,
       ];
     };
-    return { typed, system: programSystem(program, samples), module: hash, isCode: true, explain };
+    return {
+      typed: specifier,
+      system: programSystem(program, samples),
+      module: hash,
+      isCode: true,
+      explain,
+    };
   }
-  if (!isModule(typed) && !/^\.{0,2}[/\\]/.test(typed) && typed !== '.' && typed !== '..')
-    return { typed, system: await resolveBuiltIn(typed, cwd), module: undefined };
-  const { exported, module } = await loadExports(typed, cwd);
-  return { typed, system: await systemOf(exported, typed), module };
+  if (
+    !isModule(specifier) &&
+    !/^\.{0,2}[/\\]/.test(specifier) &&
+    specifier !== '.' &&
+    specifier !== '..'
+  )
+    return { typed: specifier, system: await resolveBuiltIn(specifier, cwd), module: undefined };
+  const { exported, module } = await loadExports(specifier, cwd);
+  return { typed: specifier, system: await systemOf(exported, specifier), module };
 }
 
 /** The built-in system. If there is none, the error suggests a file of that name with an extension. */
 async function resolveBuiltIn(
-  typed: string,
+  specifier: string,
   cwd: string,
 ): Promise<AnySystem | AnyTransitionSystem> {
   try {
-    return await loadBuiltIn(typed);
+    return await loadBuiltIn(specifier);
   } catch (error) {
     const files = await readdir(cwd).catch(() => []);
-    const [meant] = files
-      .filter((file) => file.startsWith(`${typed}.`) && (isModule(file) || isWorkflowFile(file)))
+    const [closest] = files
+      .filter(
+        (file) => file.startsWith(`${specifier}.`) && (isModule(file) || isWorkflowFile(file)),
+      )
       // Prefers the shortest name, so that a system is chosen over its test file.
       .toSorted((a, b) => a.length - b.length);
-    if (meant === undefined || !isUserError(error)) throw error;
-    throw new UserError(`there is no built-in system "${typed}"; did you mean the file ${meant}?`);
+    if (closest === undefined || !isUserError(error)) throw error;
+    throw new UserError(
+      `there is no built-in system "${specifier}"; did you mean the file ${closest}?`,
+    );
   }
 }
 
 /** The exports of the user's module, and its hash. */
 export async function loadExports(
-  typed: string,
+  specifier: string,
   cwd: string,
 ): Promise<{ readonly exported: unknown; readonly module: string }> {
-  const path = resolve(cwd, typed);
+  const path = resolve(cwd, specifier);
   const source = await readFile(path).catch((error: unknown) => {
-    throw readError(typed, error, cwd);
+    throw readError(specifier, error, cwd);
   });
-  if (!isModule(typed))
+  if (!isModule(specifier))
     throw new UserError(
-      `${typed} is not a module; a system is a file that ends in .ts, .mts, .js or .mjs and exports \`system\`, or a workflow file (.json, .yaml, .bpmn)`,
+      `${specifier} is not a module; a system is a file that ends in .ts, .mts, .js or .mjs and exports \`system\`, or a workflow file (.json, .yaml, .bpmn)`,
     );
-  assertUtf8Module(source, typed);
+  assertUtf8Module(source, specifier);
   const module = await moduleHash(path, source);
-  return { exported: await loadModule(path, typed, module), module };
+  return { exported: await loadModule(path, specifier, module), module };
 }
 
 /** Node loads JavaScript itself. The hash in the URL bypasses the module cache after an edit. */

@@ -3,7 +3,7 @@ import { isMainThread } from 'node:worker_threads';
 
 const isCompiled = !import.meta.url.endsWith('.ts');
 const isStartedWithTsx =
-  isMainThread && process.execArgv.some((word) => /(^|\/)tsx(\/|$)/.test(word));
+  isMainThread && process.execArgv.some((argument) => /(^|\/)tsx(\/|$)/.test(argument));
 let tsxRegistration: Promise<void> | undefined;
 
 /**

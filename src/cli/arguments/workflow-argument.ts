@@ -18,10 +18,10 @@ import { readText } from '../files/files.ts';
 const workflowFile = /\.(json|ya?ml|asl|bpmn2?|xml|template|tftpl|tpl|tf|tfstate)(#[^/\\]*)?$/i;
 
 /** Whether the name is that of a workflow file, or of a state machine within a template: `template.yaml#Order`. */
-export const isWorkflowFile = (typed: string): boolean => workflowFile.test(typed);
+export const isWorkflowFile = (specifier: string): boolean => workflowFile.test(specifier);
 
 /** The path without the `#Name` suffix. */
-export const pathOf = (typed: string): string => typed.replace(/(\.\w+)#[^/\\]*$/, '$1');
+export const pathOf = (specifier: string): string => specifier.replace(/(\.\w+)#[^/\\]*$/, '$1');
 
 export interface NamedWorkflow {
   readonly typed: string;
@@ -34,27 +34,33 @@ export interface NamedWorkflow {
 
 /** Loads a workflow file as a system. For an invalid file, throws a {@link UserError} with the error's location. */
 export async function namedWorkflow(
-  typed: string,
+  specifier: string,
   cwd: string,
   undo: Readonly<Record<string, string>> = {},
 ): Promise<NamedWorkflow> {
-  const path = pathOf(typed);
+  const path = pathOf(specifier);
   const text = await readText(path, { cwd });
   const module = createHash('sha256')
     .update(await readFile(resolve(cwd, path)))
     .digest('hex');
   const { bpmnModel, isBpmn, readBpmn, readWorkflow } = await import('../../workflows/index.ts');
-  if (isBpmn(text, typed) && Object.keys(undo).length > 0) throw undoOptionError(typed);
-  if (isBpmn(text, typed))
-    return { typed, module, system: bpmnModel(await readBpmn(text, typed), nameOf(typed)) };
-  const workflow = readWorkflow(text, typed);
+  if (isBpmn(text, specifier) && Object.keys(undo).length > 0) throw undoOptionError(specifier);
+  if (isBpmn(text, specifier))
+    return {
+      typed: specifier,
+      module,
+      system: bpmnModel(await readBpmn(text, specifier), nameOf(specifier)),
+    };
+  const workflow = readWorkflow(text, specifier);
   const { executedWorkflow } = await import('../../workflows/engines/index.ts');
-  const system = executedWorkflow(workflow, nameOf(typed), compensationsFrom(workflow, undo));
-  return { typed, module, system, workflow };
+  const system = executedWorkflow(workflow, nameOf(specifier), compensationsFrom(workflow, undo));
+  return { typed: specifier, module, system, workflow };
 }
 
-export const undoOptionError = (typed: string): UserError =>
-  new UserError(`--undo is for workflow files in Amazon States Language, which ${typed} is not`);
+export const undoOptionError = (specifier: string): UserError =>
+  new UserError(
+    `--undo is for workflow files in Amazon States Language, which ${specifier} is not`,
+  );
 
 /** The compensation pairs of `--undo`. Throws a {@link UserError} for a name that is not a task. */
 export function compensationsFrom(
@@ -99,7 +105,7 @@ export function rejectManagedCrash(
   );
 }
 
-const nameOf = (typed: string): string => typed.split(/[/\\]/).at(-1) ?? typed;
+const nameOf = (specifier: string): string => specifier.split(/[/\\]/).at(-1) ?? specifier;
 
 /** A data URL of a module that exports the system, for use in a page. */
 export function workflowModule(typed: string, workflow: MachineDefinition): string {

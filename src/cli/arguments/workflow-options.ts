@@ -22,7 +22,7 @@ export interface WorkflowArguments {
   readonly json?: boolean;
 }
 
-export function commandOf(files: readonly string[], given: WorkflowArguments, io: Io): string {
+export function commandOf(files: readonly string[], flags: WorkflowArguments, io: Io): string {
   const {
     input,
     mocks,
@@ -34,24 +34,24 @@ export function commandOf(files: readonly string[], given: WorkflowArguments, io
     failOn,
     out,
     sarif,
-  } = given;
-  const valued = {
+  } = flags;
+  const valueOptions = {
     input,
     mocks,
     case: name,
     seed,
-    samples: given.samples,
-    from: given.from,
+    samples: flags.samples,
+    from: flags.from,
     'max-states': maxStates,
     config,
     'fail-on': failOn,
     out,
     sarif,
   };
-  const options = Object.entries(valued).flatMap(([option, value]) =>
+  const options = Object.entries(valueOptions).flatMap(([option, value]) =>
     value === undefined ? [] : [`--${option}`, String(value)],
   );
   const pairs = Object.entries(undo).map(([task, other]) => `${task}=${other}`);
-  const undos = pairs.length === 0 ? [] : ['--undo', ...pairs];
-  return `${io.calledAs} ${shellCommand(['workflow', ...files, ...options, ...undos])}`;
+  const undoArguments = pairs.length === 0 ? [] : ['--undo', ...pairs];
+  return `${io.calledAs} ${shellCommand(['workflow', ...files, ...options, ...undoArguments])}`;
 }

@@ -27,17 +27,17 @@ export interface WorkflowSources extends Omit<WorkflowResults, 'reports'> {
  * and the remaining files are still read.
  */
 export async function workflowSources(
-  typed: readonly string[],
+  specifiers: readonly string[],
   config: Config,
   io: Io,
-  given: WorkflowArguments = {},
+  flags: WorkflowArguments = {},
 ): Promise<WorkflowSources> {
   const isExcluded = (path: string): boolean =>
     (config.exclude ?? []).some((pattern) => matchesGlob(pattern, config.relativePath(path)));
   const files: FoundFile[] = [];
   const seen = new Set<string>();
-  let isOneFile = typed.length === 1;
-  for (const path of new Set(typed))
+  let isOneFile = specifiers.length === 1;
+  for (const path of new Set(specifiers))
     if (path === '-' || !(await isFolder(path, io.cwd))) files.push({ path });
     else {
       isOneFile = false;
@@ -49,7 +49,7 @@ export async function workflowSources(
   const read = new Set(
     files.filter((one) => one.skipped === undefined).map(({ path }) => resolve(io.cwd, path)),
   );
-  const listUnread = (template: string, references: readonly Reference[]): void => {
+  const recordSkipped = (template: string, references: readonly Reference[]): void => {
     for (const { name, elsewhere } of references) {
       const [file, reason] = [`${template}#${name}`, `its definition is in ${elsewhere}`];
       if (elsewhere === unknownUntilApply) refused.push(`${file}: ${reason}`);
@@ -59,18 +59,18 @@ export async function workflowSources(
   };
   for (const { path, skipped: reason, references } of files) {
     if (reason !== undefined) skipped.push({ file: path, reason });
-    else if (references !== undefined) listUnread(path, references);
-    else if (typed.includes(path) && (await isUserCode(path, io.cwd, 'composition')))
+    else if (references !== undefined) recordSkipped(path, references);
+    else if (specifiers.includes(path) && (await isUserCode(path, io.cwd, 'composition')))
       workflows.push(
-        await (await import('../code/code-workflow.ts')).codeWorkflow(path, given, config, io),
+        await (await import('../code/code-workflow.ts')).codeWorkflow(path, flags, config, io),
       );
-    else if (isCompositionFile(path) && typed.includes(path))
+    else if (isCompositionFile(path) && specifiers.includes(path))
       workflows.push(await loadWorkflowComposition(path, io));
     else
       try {
         const text = await readText(pathOf(path), io);
         workflows.push(...(await readWorkflowsOf(text, sourceName(path))));
-        if (path === pathOf(path)) listUnread(path, definedElsewhere(text));
+        if (path === pathOf(path)) recordSkipped(path, definedElsewhere(text));
       } catch (error) {
         if (isOneFile || !isUserError(error)) throw error;
         refused.push(error.message);
@@ -78,7 +78,7 @@ export async function workflowSources(
   }
   if (workflows.length + refused.length === 0)
     throw new UserError(
-      `there is no workflow in ${typed.join(', ')}: no file in Amazon States Language, BPMN or the Open Workflow format${skipped.map(({ file, reason }) => `. Skipped: ${file}: ${reason}`).join('')}`,
+      `there is no workflow in ${specifiers.join(', ')}: no file in Amazon States Language, BPMN or the Open Workflow format${skipped.map(({ file, reason }) => `. Skipped: ${file}: ${reason}`).join('')}`,
     );
   return { workflows, refused, skipped, isSingle: isOneFile && workflows.length === 1 };
 }

@@ -16,13 +16,13 @@ const importsComposition = /\bfrom\s*['"](?:counterpoint|[^'"]*\/src)\/patterns\
  * command expects otherwise.
  */
 export async function isUserCode(
-  typed: string,
+  specifier: string,
   cwd: string,
   defaultKind: 'system' | 'composition',
 ): Promise<boolean> {
-  const path = pathOf(typed);
+  const path = pathOf(specifier);
   if (!/\.(?:[cm]?[jt]s|[jt]sx)$/.test(path)) return false;
-  if (path.endsWith('x') || (path !== typed && defaultKind === 'system')) return true;
+  if (path.endsWith('x') || (path !== specifier && defaultKind === 'system')) return true;
   const text = await readFile(resolve(cwd, path), 'utf8').catch(() => '');
   if (defaultKind === 'system')
     return (
@@ -31,11 +31,12 @@ export async function isUserCode(
       !/\bdefine(?:Transition)?System\b/.test(text)
     );
   // A named export or an index file may re-export from another file, so local imports are scanned too.
-  const texts =
-    path === typed && !reexports.test(text)
+  const sources =
+    path === specifier && !reexports.test(text)
       ? [text]
       : [...(await moduleFiles(resolve(cwd, path), relativeImport)).values()];
   return (
-    !texts.some((one) => importsComposition.test(one)) && texts.some((one) => definesCode.test(one))
+    !sources.some((one) => importsComposition.test(one)) &&
+    sources.some((one) => definesCode.test(one))
   );
 }

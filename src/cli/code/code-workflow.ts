@@ -18,34 +18,35 @@ import type { Io } from '../io.ts';
 import { type LoadedCode, loadCode, samplesFileOf } from './load.ts';
 
 export async function codeWorkflow(
-  typed: string,
-  given: WorkflowArguments,
+  specifier: string,
+  flags: WorkflowArguments,
   config: Config,
   io: Io,
 ): Promise<Workflow> {
-  const { from, samples: samplesFile, test, initSamples = false } = given;
-  if (given.undo !== undefined || given.picture !== undefined)
+  const { from, samples: samplesFile, test, initSamples = false } = flags;
+  if (flags.undo !== undefined || flags.picture !== undefined)
     throw new UserError(
-      given.undo === undefined
-        ? `--picture is for workflow files; \`explore ${typed}\` steps through code`
+      flags.undo === undefined
+        ? `--picture is for workflow files; \`explore ${specifier}\` steps through code`
         : '--undo is for workflow files; for code, list the pairs under "compensations" in the samples',
     );
   const isShared = from !== undefined;
-  const code = await loadCode(typed, io.cwd, { samplesFile, isShared, config });
+  const code = await loadCode(specifier, io.cwd, { samplesFile, isShared, config });
   const { program, samples, file, name } = code;
   const oldName = from === undefined || from.includes('#') ? from : `${from}#${name}`;
-  const hasOwn = from !== undefined && (await exists(samplesFileOf(from.replace(/#.*/, '')), io));
-  const old =
+  const hasOwnSamples =
+    from !== undefined && (await exists(samplesFileOf(from.replace(/#.*/, '')), io));
+  const oldCode =
     oldName === undefined
       ? undefined
       : await loadCode(oldName, io.cwd, {
-          samplesFile: hasOwn ? undefined : code.samplesFile,
+          samplesFile: hasOwnSamples ? undefined : code.samplesFile,
           isShared,
         });
   const skeletonFile = samplesFileOf(file);
   if (initSamples && (await exists(skeletonFile, io)))
     throw new UserError(`--init-samples would overwrite ${skeletonFile}; edit that file`);
-  if (test !== undefined && (old !== undefined || program.regressionTest === undefined))
+  if (test !== undefined && (oldCode !== undefined || program.regressionTest === undefined))
     throw new UserError('--test is for the findings of one XState machine; leave it out');
   if (test !== undefined) await assertWritable(test, io);
   const importPath = (target: string, importer: string): string =>
@@ -55,12 +56,12 @@ export async function codeWorkflow(
       .replace(/\.([cm]?)tsx?$/, '.$1js');
   let analysis: Analysis | undefined;
   return {
-    file: typed,
+    file: specifier,
     analyse({ compensations, idempotent, undoing, ...options }: WorkflowQuestion) {
       analysis =
-        old === undefined
+        oldCode === undefined
           ? analyse(program, samples, options)
-          : analyseDeployment(old.program, program, samples, options);
+          : analyseDeployment(oldCode.program, program, samples, options);
       const { answer } = analysis;
       return { ...answer, assumptions: [...answer.assumptions, ...code.assumptions] };
     },
@@ -107,10 +108,10 @@ function locateInSource(finding: Finding, { texts }: LoadedCode, cwd: string): F
       .replace(/ [|(].*/, '')
       .split('.')
       .at(-1) ?? '';
-  const [whole, name] = [subject, last].map((one) => one.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  const [fullName, name] = [subject, last].map((one) => one.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
   if (name === '') return finding;
   const patterns = [
-    `(?<=\\bsrc:\\s*['"\`]?)${whole}(?![\\w$])`,
+    `(?<=\\bsrc:\\s*['"\`]?)${fullName}(?![\\w$])`,
     `(?<![\\w$.])${name}['"\`]?\\s*:\\s*\\{`,
     `(?<![\\w$])${name}\\(`,
     `(?<![\\w$])${name}(?![\\w$])`,

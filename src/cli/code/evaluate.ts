@@ -31,22 +31,22 @@ const browserGlobals =
 const awaitMs = 300;
 
 export async function evaluateModule(
-  named: string,
-  typed: string,
-  wanted?: string,
+  modulePath: string,
+  specifier: string,
+  exportName?: string,
 ): Promise<EvaluatedModule> {
   // The bundler reports files by their real paths.
-  const path = await realpath(named);
+  const path = await realpath(modulePath);
   const missing = new Set<string>();
-  const code = await bundleLocalFiles(path, typed, wanted, missing);
+  const code = await bundleLocalFiles(path, specifier, exportName, missing);
   let read = (): EvaluatedModule['exports'] => ({});
-  const never = (): Promise<never> => new Promise(() => {});
+  const neverResolve = (): Promise<never> => new Promise(() => {});
   const timer = () => ({ ref() {}, unref() {} });
   const scope = {
     __expose(exports: object, variable: () => unknown) {
       read = () => {
         const value = variable();
-        return value === undefined ? { ...exports } : { [wanted ?? '']: value, ...exports };
+        return value === undefined ? { ...exports } : { [exportName ?? '']: value, ...exports };
       };
     },
     __package: packageLoader(path),
@@ -56,7 +56,7 @@ export async function evaluateModule(
     setTimeout: timer,
     setInterval: timer,
     setImmediate: timer,
-    fetch: never,
+    fetch: neverResolve,
     console: new Proxy({}, { get: () => () => {} }),
   };
   const body = `'use strict'; return (async () => {${code}\n})();`;
@@ -70,24 +70,24 @@ export async function evaluateModule(
     return this;
   };
   /** A browser global that the top level needs is stubbed, like a missing package. */
-  const run = async (given: Readonly<Record<string, unknown>>): Promise<unknown> => {
+  const run = async (globals: Readonly<Record<string, unknown>>): Promise<unknown> => {
     try {
-      return await compileFunction(body, Object.keys(given), { filename: path })(
-        ...Object.values(given),
+      return await compileFunction(body, Object.keys(globals), { filename: path })(
+        ...Object.values(globals),
       );
     } catch (error) {
       const [, name] = /^ReferenceError: (\w+) is not defined/.exec(String(error)) ?? [];
-      if (name === undefined || name in given || !browserGlobals.test(name)) throw error;
+      if (name === undefined || name in globals || !browserGlobals.test(name)) throw error;
       missing.add(name);
-      return run({ ...given, [name]: packageStub(name) });
+      return run({ ...globals, [name]: packageStub(name) });
     }
   };
   try {
-    const done = run(scope);
+    const completion = run(scope);
     // Prevents an unhandled rejection after the timeout.
-    done.catch(() => {});
+    completion.catch(() => {});
     await Promise.race([
-      done,
+      completion,
       new Promise((resolve) => {
         waiting = setTimeout(resolve, awaitMs);
       }),
@@ -96,7 +96,7 @@ export async function evaluateModule(
     const reason = isUserError(error)
       ? error.message
       : `its top level throws ${String(error).split('\n')[0]}`;
-    throw new ModuleLoadError(`${typed} cannot be loaded: ${reason}`);
+    throw new ModuleLoadError(`${specifier} cannot be loaded: ${reason}`);
   } finally {
     clearTimeout(waiting);
     Server.prototype.listen = listen;
@@ -108,14 +108,16 @@ export async function evaluateModule(
 /** Bundles the local files into one script, which loads its packages by calling `__package`. */
 async function bundleLocalFiles(
   path: string,
-  typed: string,
-  wanted: string | undefined,
+  specifier: string,
+  exportName: string | undefined,
   missing: Set<string>,
 ) {
   const isVariable =
-    wanted !== undefined && wanted !== 'default' && /^[\p{L}_$][\p{L}\d_$]*$/u.test(wanted);
+    exportName !== undefined &&
+    exportName !== 'default' &&
+    /^[\p{L}_$][\p{L}\d_$]*$/u.test(exportName);
   const variable = isVariable
-    ? `typeof ${wanted} === 'undefined' ? undefined : ${wanted}`
+    ? `typeof ${exportName} === 'undefined' ? undefined : ${exportName}`
     : 'undefined';
   const plugin: Plugin = {
     name: 'packages',
@@ -136,11 +138,11 @@ async function bundleLocalFiles(
           found = await from(ownFolder);
         if (found.path === '') missing.add(name);
         // An alias of tsconfig.json or a package of the workspace is the user's own code.
-        const isOwn =
+        const isLocal =
           found.path !== '' &&
           !/[/\\]node_modules[/\\]/.test(found.path) &&
           !/^counterpoint\b/.test(name);
-        return isOwn ? { path: found.path } : asPackage(found.path);
+        return isLocal ? { path: found.path } : asPackage(found.path);
       });
       onLoad({ filter: /./, namespace: 'package' }, ({ path: name, pluginData: file }) => ({
         contents: `module.exports = ${file === '' ? '__standIn' : '__package'}(${JSON.stringify(name)}, ${JSON.stringify(file)});`,
@@ -193,7 +195,7 @@ async function bundleLocalFiles(
     if (first === undefined) throw error;
     const location =
       first.location === null ? '' : `${first.location.file}:${first.location.line}: `;
-    throw new ModuleLoadError(`${typed} cannot be loaded: ${location}${first.text}`);
+    throw new ModuleLoadError(`${specifier} cannot be loaded: ${location}${first.text}`);
   }
 }
 

@@ -62,32 +62,35 @@ async function readModule(file: string, cwd: string): Promise<{ path: string; ha
 }
 
 export async function loadCode(
-  typed: string,
+  specifier: string,
   cwd: string,
   options: LoadOptions = {},
 ): Promise<LoadedCode> {
-  const file = pathOf(typed);
+  const file = pathOf(specifier);
   const { path, hash } = await readModule(file, cwd);
   const texts = await moduleFiles(path, relativeImport);
-  const wanted = typed.slice(file.length + 1) || undefined;
+  const exportName = specifier.slice(file.length + 1) || undefined;
   let evaluated: Promise<EvaluatedModule> | undefined;
   const module: CodeModule = {
     path,
-    wanted,
+    wanted: exportName,
     texts: [...texts.values()],
     async evaluate() {
-      evaluated ??= evaluateModule(path, file, wanted);
+      evaluated ??= evaluateModule(path, file, exportName);
       return (await evaluated).exports;
     },
   };
-  const { frontEnd, name } = await chosenExport(module, file);
-  const beside = samplesFileOf(file);
-  const hasOwn = options.samples === undefined && (await exists(beside, { cwd }));
-  const samplesFile = options.samplesFile ?? (hasOwn ? beside : undefined);
+  const { frontEnd, name } = await selectExport(module, file);
+  const siblingFile = samplesFileOf(file);
+  const hasSamplesFile = options.samples === undefined && (await exists(siblingFile, { cwd }));
+  const samplesFile = options.samplesFile ?? (hasSamplesFile ? siblingFile : undefined);
   const config = samplesFile === undefined ? undefined : await readSamples(samplesFile, name, cwd);
   try {
-    const own = await resolveSamples(options.samples ?? config?.value, frontEnd.options);
-    const samples = { ...own, shared: options.config };
+    const resolvedSamples = await resolveSamples(
+      options.samples ?? config?.value,
+      frontEnd.options,
+    );
+    const samples = { ...resolvedSamples, shared: options.config };
     const missing = (await evaluated)?.missing ?? [];
     return {
       file,
@@ -110,7 +113,7 @@ export async function loadCode(
   }
 }
 
-async function chosenExport(
+async function selectExport(
   module: CodeModule,
   file: string,
 ): Promise<{ frontEnd: FrontEnd; name: string }> {

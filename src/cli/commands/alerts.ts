@@ -35,68 +35,79 @@ import { confirmAlerts, promtoolVersion } from './confirm-alerts.ts';
 
 export async function alertsCommand(
   patterns: readonly string[],
-  given: AlertArguments,
+  flags: AlertArguments,
   io: Io,
 ): Promise<ExitCode> {
   const files = await expandRuleFiles(patterns, io);
-  const texts = await Promise.all(files.map((file) => readText(file, io)));
-  if (texts.some(isUnitTests)) return runTestFiles(files, texts, given, io);
+  const contents = await Promise.all(files.map((file) => readText(file, io)));
+  if (contents.some(isUnitTests)) return runTestFiles(files, contents, flags, io);
   const rules = files.flatMap((file, index) =>
-    readRules(texts[index] as string, file, parsePrometheusVersion(given)),
+    readRules(contents[index] as string, file, parsePrometheusVersion(flags)),
   );
   const alerts = rules.flatMap((group) => group.rules.filter((rule) => rule.kind === 'alert'));
   if (alerts.length === 0)
     throw new UserError(`${files.join(' and ')} has no alert rule; add a rule with \`alert:\``);
-  const analysis = await parseAnalysis(given, rules, io);
+  const analysis = await parseAnalysis(flags, rules, io);
   const { incident, runs, forMs = [], alertmanager = defaultAlertmanager } = analysis;
-  const acting = parseActions(
-    given,
+  const remediation = parseActions(
+    flags,
     alerts.map(({ name }) => name),
     incident,
   );
-  const expected = (given.expect ?? []).flatMap((text) =>
+  const expected = (flags.expect ?? []).flatMap((text) =>
     parseExpectations(text, alerts, alertmanager),
   );
   if (expected.length > 0 && forMs.length > 1)
     throw new UserError(
       '--expect applies to one set of rules; give --for one value, or leave it out',
     );
-  const promtool = given.confirm === undefined ? undefined : promtoolVersion(given.confirm);
-  for (const path of [given.series, given.out])
+  const promtool = flags.confirm === undefined ? undefined : promtoolVersion(flags.confirm);
+  for (const path of [flags.series, flags.out])
     if (path !== undefined) await assertWritable(path, io);
 
-  const line = statusLine(io, given.json === true);
-  const isActing = acting !== undefined;
-  const from = (before: number) => (done: number) =>
-    line.show(() => `${before + done} of ${pluralize(runs * (isActing ? 2 : 1), 'run')}`);
-  const command = reproduceCommand(patterns, given, io);
-  const soFar = (partly: AlertFigures): void =>
+  const line = statusLine(io, flags.json === true);
+  const hasRemediation = remediation !== undefined;
+  const from = (before: number) => (completed: number) =>
+    line.show(
+      () => `${before + completed} of ${pluralize(runs * (hasRemediation ? 2 : 1), 'run')}`,
+    );
+  const command = reproduceCommand(patterns, flags, io);
+  const reportPartial = (partial: AlertFigures): void =>
     io.soFar?.(
-      given.json === true
-        ? jsonDocument(alertJson(partly, { isActing }))
-        : alertText(partly, { command, isActing }, io),
+      flags.json === true
+        ? jsonDocument(alertJson(partial, { isActing: hasRemediation }))
+        : alertText(partial, { command, isActing: hasRemediation }, io),
     );
   let figures: AlertFigures;
-  let acted: ActingFigures | undefined;
+  let remediated: ActingFigures | undefined;
   try {
-    figures = alertFigures({ ...analysis, progress: from(0), soFar }, rules);
-    if (acting !== undefined && incident.setup !== undefined) {
-      soFar(figures);
-      acted = actingFigures(incident.setup, { ...analysis, progress: from(runs) }, rules, acting);
+    figures = alertFigures({ ...analysis, progress: from(0), soFar: reportPartial }, rules);
+    if (remediation !== undefined && incident.setup !== undefined) {
+      reportPartial(figures);
+      remediated = actingFigures(
+        incident.setup,
+        { ...analysis, progress: from(runs) },
+        rules,
+        remediation,
+      );
     }
   } finally {
     line.end();
   }
 
   const expectations = expected.map((one) => checkExpectation(one, figures));
-  if (given.series !== undefined)
-    await writeText(given.series, seriesText(given.series, figures.first.series.copy(0)), io);
-  if (given.out !== undefined)
-    await writeText(given.out, alertPage(figures, { acted, expectations, command }), io);
+  if (flags.series !== undefined)
+    await writeText(flags.series, seriesText(flags.series, figures.first.series.copy(0)), io);
+  if (flags.out !== undefined)
+    await writeText(
+      flags.out,
+      alertPage(figures, { acted: remediated, expectations, command }),
+      io,
+    );
   const confirmation = promtool === undefined ? undefined : confirmAlerts(promtool, rules, figures);
-  const details = { isActing, acted, confirmation, expectations };
-  if (given.json === true) io.out(jsonDocument(alertJson(figures, details)));
-  else io.out(alertText(figures, { command, page: given.out, ...details }, io));
+  const details = { isActing: hasRemediation, acted: remediated, confirmation, expectations };
+  if (flags.json === true) io.out(jsonDocument(alertJson(figures, details)));
+  else io.out(alertText(figures, { command, page: flags.out, ...details }, io));
   if (confirmation?.isEqual === false) return 70;
   const verdicts = expectations.map(({ verdict }) => verdict);
   return verdicts.includes('violated') ? 1 : verdicts.includes('unknown') ? 3 : 0;
@@ -115,8 +126,8 @@ function seriesText(file: string, store: SeriesStore): string {
 }
 
 /** The command that reproduces these figures. */
-function reproduceCommand(patterns: readonly string[], given: AlertArguments, io: Io): string {
-  const { series: _, out: __, json: ___, confirm: ____, ...options } = given;
+function reproduceCommand(patterns: readonly string[], flags: AlertArguments, io: Io): string {
+  const { series: _, out: __, json: ___, confirm: ____, ...options } = flags;
   const args = Object.entries(options).flatMap(([name, value]) => {
     const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
     if (Array.isArray(value)) return value.flatMap((one: string) => [flag, one]);
@@ -130,31 +141,31 @@ function reproduceCommand(patterns: readonly string[], given: AlertArguments, io
 /** Runs test files of `promtool test rules`. */
 async function runTestFiles(
   files: readonly string[],
-  texts: readonly string[],
-  given: AlertArguments,
+  contents: readonly string[],
+  flags: AlertArguments,
   io: Io,
 ): Promise<ExitCode> {
-  if (given.expect !== undefined)
+  if (flags.expect !== undefined)
     throw new UserError(
       '--expect applies only to rule files; a test file has its own expectations',
     );
-  const prometheus = parsePrometheusVersion(given);
+  const prometheus = parsePrometheusVersion(flags);
   const results = [];
   for (const [index, file] of files.entries()) {
-    const text = texts[index] as string;
+    const text = contents[index] as string;
     if (!isUnitTests(text))
       throw new UserError(
         `${file} is a rule file and the others are test files; pass one kind at a time`,
       );
-    const named = ruleFilesOf(text, file).map((path) =>
+    const rulePaths = ruleFilesOf(text, file).map((path) =>
       isAbsolute(path) ? path : join(dirname(file), path),
     );
     const rules: RuleGroup[] = [];
-    for (const path of await expandRuleFiles(named, io))
+    for (const path of await expandRuleFiles(rulePaths, io))
       rules.push(...readRules(await readText(path, io), path, prometheus));
     results.push({ file, tests: runUnitTests(text, rules, prometheus) });
   }
-  if (given.json === true) io.out(jsonDocument({ results, prometheus }));
+  if (flags.json === true) io.out(jsonDocument({ results, prometheus }));
   else io.out(unitTestText(results, prometheus, io));
   return results.every(({ tests }) => tests.every(({ failures }) => failures.length === 0)) ? 0 : 1;
 }

@@ -11,7 +11,7 @@ import {
 /** Adds the path and hash of the user's module to the run files. */
 export function withOrigin(result: CheckResult, { typed, module }: NamedSystem): CheckResult {
   if (module === undefined) return result;
-  const located = (counterexample: RunFile | StatePath): RunFile | StatePath =>
+  const addOrigin = (counterexample: RunFile | StatePath): RunFile | StatePath =>
     'header' in counterexample
       ? { ...counterexample, header: { ...counterexample.header, system: typed, module } }
       : counterexample;
@@ -22,8 +22,10 @@ export function withOrigin(result: CheckResult, { typed, module }: NamedSystem):
       if (counterexample === undefined) return property;
       return {
         ...property,
-        counterexample: located(counterexample),
-        ...(counterexamples === undefined ? {} : { counterexamples: counterexamples.map(located) }),
+        counterexample: addOrigin(counterexample),
+        ...(counterexamples === undefined
+          ? {}
+          : { counterexamples: counterexamples.map(addOrigin) }),
       };
     }),
   };
@@ -39,19 +41,19 @@ export function runFilesOf({ properties }: CheckResult): readonly RunFile[] {
 }
 
 export function counterexampleTrace(
-  named: NamedSystem,
+  subject: NamedSystem,
   file: RunFile,
-  isWhole: boolean,
+  showsAllSteps: boolean,
   { width }: Io,
 ): CounterexampleTrace | undefined {
-  const { system } = named;
+  const { system } = subject;
   if (system.kind === 'transition-system') return undefined;
   try {
     return describeCounterexample(system, file, {
       width,
-      lines: isWhole ? undefined : maxShortTraceLines,
+      lines: showsAllSteps ? undefined : maxShortTraceLines,
     });
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
 }

@@ -7,10 +7,10 @@ import { spinVersion } from './spin.ts';
 
 export function validateExport(
   request: CheckRequest,
-  named: NamedSystem,
-  given: CheckArguments,
+  subject: NamedSystem,
+  flags: CheckArguments,
 ): void {
-  rejectWith('--export', given, [
+  rejectConflicts('--export', flags, [
     'confirm',
     'trace',
     'story',
@@ -19,26 +19,26 @@ export function validateExport(
     'safetyOnly',
     'save',
   ]);
-  rejectTimed('--export promela', request, named);
+  rejectTimed('--export promela', request, subject);
 }
 
 /** The version of the tool that confirms the check. */
 export async function confirmationToolVersion(
   request: CheckRequest,
-  named: NamedSystem,
-  given: CheckArguments,
+  subject: NamedSystem,
+  flags: CheckArguments,
 ): Promise<string> {
-  if (given.confirm !== 'spin')
-    throw new UserError(`--confirm is "${given.confirm}"; it must be spin`);
+  if (flags.confirm !== 'spin')
+    throw new UserError(`--confirm is "${flags.confirm}"; it must be spin`);
   if (request.symmetry)
     throw new UserError(
       '--symmetry changes the state count, so Spin cannot confirm it; remove --symmetry or --confirm',
     );
-  if (given.safetyOnly === true)
+  if (flags.safetyOnly === true)
     throw new UserError(
       '--safety-only merges states that Spin counts separately; leave out --safety-only, or --confirm',
     );
-  rejectTimed('--confirm spin', request, named);
+  rejectTimed('--confirm spin', request, subject);
   return spinVersion();
 }
 
@@ -50,13 +50,13 @@ function rejectTimed(option: string, { timing }: CheckRequest, { system }: Named
     );
 }
 
-function rejectWith(
+function rejectConflicts(
   option: string,
-  given: CheckArguments,
+  flags: CheckArguments,
   others: readonly (keyof CheckArguments)[],
 ): void {
   for (const other of others)
-    if (given[other] !== undefined)
+    if (flags[other] !== undefined)
       throw new UserError(
         `${option} only writes a model, so --${other.replace(/[A-Z]/g, (upper) => `-${upper.toLowerCase()}`)} has no effect with it; leave one of them out`,
       );

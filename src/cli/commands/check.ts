@@ -25,78 +25,83 @@ import { runCheck } from './run-check.ts';
 import type { SpinLimits } from './spin.ts';
 
 export async function checkCommand(
-  typed: string,
-  given: CheckArguments,
+  specifier: string,
+  flags: CheckArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { trace, json = false } = given;
-  const named = await namedSystem(typed, io.cwd, given.undo);
-  validateCheckArguments(named, given);
-  for (const file of [trace, given.save]) if (file !== undefined) await assertWritable(file, io);
-  const request = await checkRequestOf(named, given, io);
-  if (given.export !== undefined) {
-    const { file } = exportTarget(given.export);
-    validateExport(request, named, given);
+  const { trace, json = false } = flags;
+  const subject = await namedSystem(specifier, io.cwd, flags.undo);
+  validateCheckArguments(subject, flags);
+  for (const file of [trace, flags.save]) if (file !== undefined) await assertWritable(file, io);
+  const request = await checkRequestOf(subject, flags, io);
+  if (flags.export !== undefined) {
+    const { file } = exportTarget(flags.export);
+    validateExport(request, subject, flags);
     // The check may raise the limit on equal messages, and the model must use the same limit.
     const makeModel = async () =>
-      (await runCheck({ ...request, isToBeConfirmed: true }, named, json, io)).model;
-    return exportCommand(named, makeModel, { file, json }, io);
+      (await runCheck({ ...request, isToBeConfirmed: true }, subject, json, io)).model;
+    return exportCommand(subject, makeModel, { file, json }, io);
   }
   const version =
-    given.confirm === undefined ? undefined : await confirmationToolVersion(request, named, given);
-  const began = performance.now();
-  const response = await checkEachConfiguration(request, named, (one) =>
-    runCheck(one, named, json, io),
+    flags.confirm === undefined
+      ? undefined
+      : await confirmationToolVersion(request, subject, flags);
+  const startedAt = performance.now();
+  const response = await checkEachConfiguration(request, subject, (one) =>
+    runCheck(one, subject, json, io),
   );
   const limits = (): SpinLimits => ({
-    seconds: given.maxSeconds === undefined ? undefined : given.maxSeconds - secondsSince(began),
+    seconds:
+      flags.maxSeconds === undefined ? undefined : flags.maxSeconds - secondsSince(startedAt),
     onInterrupt: (stop) => io.onInterrupt(stop),
   });
-  const done = { ...response, result: withOrigin(response.result, named) };
-  const files = runFilesOf(done.result);
+  const checked = { ...response, result: withOrigin(response.result, subject) };
+  const files = runFilesOf(checked.result);
   const [found] = files;
-  const confirmed =
+  const spinResult =
     version === undefined
       ? undefined
-      : await confirmWithSpin(done.result, done.model, version, limits());
+      : await confirmWithSpin(checked.result, checked.model, version, limits());
   if (trace !== undefined)
     for (const [index, file] of files.entries())
       await writeRunFile(numberedPath(trace, index), file, io);
-  const notes = done.result.verdict === 'violated' ? undefined : named.explain?.();
-  if (json) io.out(jsonDocument({ ...checkJson(done, confirmed), ...(notes && { notes }) }));
+  const notes = checked.result.verdict === 'violated' ? undefined : subject.explain?.();
+  if (json) io.out(jsonDocument({ ...checkJson(checked, spinResult), ...(notes && { notes }) }));
   else
     io.out(
-      checkText(done, {
-        typed,
-        command: reproduceCommand(named, given, io),
+      checkText(checked, {
+        typed: specifier,
+        command: reproduceCommand(subject, flags, io),
         story:
           found === undefined
             ? undefined
-            : counterexampleTrace(named, found, given.story === true, io),
-        system: named.system,
-        isWhole: given.story === true,
+            : counterexampleTrace(subject, found, flags.story === true, io),
+        system: subject.system,
+        isWhole: flags.story === true,
         trace,
-        saved: done.isSaved === true ? given.save : undefined,
-        canGoOn: isPlainSearch(given) && done.stage === undefined,
-        skipped: given.skip ?? [],
-        hasStages: !request.isDefault && (await stagesOf(named)) !== undefined,
-        confirmation: confirmed,
+        saved: checked.isSaved === true ? flags.save : undefined,
+        canGoOn: isPlainSearch(flags) && checked.stage === undefined,
+        skipped: flags.skip ?? [],
+        hasStages: !request.isDefault && (await stagesOf(subject)) !== undefined,
+        confirmation: spinResult,
         io,
       }),
     );
   for (const note of json ? [] : (notes ?? [])) io.out(wrapText(`${note}.`, io.width));
-  return exitCode(done.result, confirmed);
+  return exitCode(checked.result, spinResult);
 }
 
 /**
  * The exit code of `check`. A disagreement with Spin is an internal error, whichever tool is wrong. If Spin gives no
  * result, `holds` gets the exit code of `unknown`.
  */
-function exitCode({ verdict }: CheckResult, confirmed: Confirmation | undefined): ExitCode {
-  if (confirmed?.agreed === false) return 70;
-  return exitCodeByVerdict[confirmed?.agreed === null && verdict === 'holds' ? 'unknown' : verdict];
+function exitCode({ verdict }: CheckResult, spinResult: Confirmation | undefined): ExitCode {
+  if (spinResult?.agreed === false) return 70;
+  return exitCodeByVerdict[
+    spinResult?.agreed === null && verdict === 'holds' ? 'unknown' : verdict
+  ];
 }
 
-function secondsSince(began: number): number {
-  return (performance.now() - began) / 1000;
+function secondsSince(startedAt: number): number {
+  return (performance.now() - startedAt) / 1000;
 }

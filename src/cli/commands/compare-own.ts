@@ -1,19 +1,19 @@
 /** `compare FILE.ts ...`: the user's systems under the same faults, side by side on one page. */
 import { join } from 'node:path';
 import { UserError } from '../../index.ts';
-import { ownPage } from '../../studies/own/own-page.ts';
 import {
   type CheckedSystem,
   type CheckWithCounterexample,
   cellSummary,
-  checkOwn,
+  checkUserSystem,
   comparedPresets,
   type FaultCell,
   type FaultCellWithRun,
   measureFaults,
-  type OwnSystem,
   presetDescription,
-} from '../../studies/own/own-systems.ts';
+  type UserSystem,
+} from '../../studies/own/user-systems.ts';
+import { userSystemsPage } from '../../studies/own/user-systems-page.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import {
   asUserError,
@@ -24,7 +24,7 @@ import {
 import { writeText } from '../files/files.ts';
 import { prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { otherReport, unfinishedReport } from '../output/compare-output.ts';
+import { otherReportNote, unfinishedReport } from '../output/compare-output.ts';
 import { exitCodeByVerdict, formatCount } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { paint, paintVerdict, table, wrapText } from '../output/layout.ts';
@@ -41,28 +41,33 @@ const runs = { quick: 5, usual: 20 } as const;
 const maxStates = { quick: 20_000, usual: 200_000 } as const;
 
 export async function compareOwn(
-  typed: readonly string[],
-  given: CompareArguments,
+  specifiers: readonly string[],
+  flags: CompareArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { quick = false, json = false } = given;
-  const twice = typed.find((one, index) => typed.indexOf(one) !== index);
-  if (twice !== undefined) throw new UserError(`${twice} is named twice; name each system once`);
-  const named = await Promise.all(typed.map((one) => namedSystem(one, io.cwd)));
-  const own = named.map((one) => ({ typed: one.typed, system: requireMachines(one) }));
-  const out = await reportFolder(given.out, 'own', io);
+  const { quick = false, json = false } = flags;
+  const duplicate = specifiers.find((one, index) => specifiers.indexOf(one) !== index);
+  if (duplicate !== undefined)
+    throw new UserError(`${duplicate} is named twice; name each system once`);
+  const subjects = await Promise.all(specifiers.map((one) => namedSystem(one, io.cwd)));
+  const userSystems = subjects.map((one) => ({ typed: one.typed, system: requireMachines(one) }));
+  const out = await reportFolder(flags.out, 'own', io);
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');
   await prepareReport(out, data, [page], { version: 1 }, io);
   io.soFar?.(unfinishedReport(out, json, io));
-  const { cells, checks } = measure(named, own, given, io);
-  const args = ['compare', ...typed, '--out', given.out, ...(quick ? ['--quick'] : [])];
+  const { cells, checks } = measure(subjects, userSystems, flags, io);
+  const args = ['compare', ...specifiers, '--out', flags.out, ...(quick ? ['--quick'] : [])];
   const command = `${io.calledAs} ${shellCommand(args)}`;
-  const explored = await writeExplorers(named, out, io);
-  await writeText(page, ownPage({ systems: typed, cells, checks, command, explored }), io);
+  const explored = await writeExplorers(subjects, out, io);
+  await writeText(
+    page,
+    userSystemsPage({ systems: specifiers, cells, checks, command, explored }),
+    io,
+  );
   const verdict = worst([...checks.map((one) => one.verdict), ...cells.map(verdictOf)]);
   const found = {
-    systems: typed,
+    systems: specifiers,
     verdict,
     cells: cells.map(({ shown: _, ...cell }) => cell),
     checks: checks.map(({ counterexample: _, ...check }) => check),
@@ -74,34 +79,34 @@ export async function compareOwn(
   );
   if (json) io.out(jsonDocument({ page, data, quick, ...found }));
   else {
-    const pageNote = `The page: ${page}${out === given.out ? '' : `. ${otherReport(given.out)}`}`;
+    const pageNote = `The page: ${page}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
     io.out(
-      `${paint('dim', command, io.hasColour)}\n\n${comparisonText(found, io)}${scenarioNotes(own, io)}${wrapText(pageNote, io.width)}`,
+      `${paint('dim', command, io.hasColour)}\n\n${comparisonText(found, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
     );
   }
   return exitCodeByVerdict[verdict];
 }
 
-interface Measured {
+interface Measurements {
   readonly cells: readonly FaultCellWithRun[];
   readonly checks: readonly CheckWithCounterexample[];
 }
 
 function measure(
-  named: readonly NamedSystem[],
-  own: readonly OwnSystem[],
+  subjects: readonly NamedSystem[],
+  userSystems: readonly UserSystem[],
   { quick = false, json = false }: CompareArguments,
   io: Io,
-): Measured {
+): Measurements {
   const line = statusLine(io, json);
   const size = quick ? 'quick' : 'usual';
-  const parts = own.length * (comparedPresets.length + 1);
+  const parts = userSystems.length * (comparedPresets.length + 1);
   const cells: FaultCellWithRun[] = [];
   const checks: CheckWithCounterexample[] = [];
-  const show = (what: string, isNew: boolean): void =>
-    line.show(() => `${progressBar((cells.length + checks.length) / parts)} ${what}`, isNew);
+  const show = (task: string, isNew: boolean): void =>
+    line.show(() => `${progressBar((cells.length + checks.length) / parts)} ${task}`, isNew);
   try {
-    for (const [index, one] of own.entries())
+    for (const [index, one] of userSystems.entries())
       try {
         for (const preset of comparedPresets) {
           show(`${one.typed}: ${presetDescription(preset)}`, true);
@@ -109,12 +114,12 @@ function measure(
         }
         show(`${one.typed}: the checker`, true);
         checks.push(
-          checkOwn(one, maxStates[size], (distinct) =>
+          checkUserSystem(one, maxStates[size], (distinct) =>
             show(`${one.typed}: ${formatCount(distinct)} states`, false),
           ),
         );
       } catch (error) {
-        throw asUserError(named[index] as NamedSystem, error);
+        throw asUserError(subjects[index] as NamedSystem, error);
       }
     return { cells, checks };
   } finally {
@@ -123,7 +128,7 @@ function measure(
 }
 
 /** Notes which systems have faults in their default scenario, since those apply even in the row "no faults". */
-function scenarioNotes(systems: readonly OwnSystem[], io: Io): string {
+function scenarioNotes(systems: readonly UserSystem[], io: Io): string {
   const notes = systems.flatMap(({ typed, system }) => {
     const [name, scenario] = Object.entries(system.scenarios ?? {})[0] ?? [];
     return scenario?.faults?.length
@@ -143,13 +148,13 @@ function worst(verdicts: readonly Verdict[]): Verdict {
   return (['violated', 'unknown'] as const).find((one) => verdicts.includes(one)) ?? 'holds';
 }
 
-interface Found {
+interface ComparisonResults {
   readonly systems: readonly string[];
   readonly cells: readonly FaultCell[];
   readonly checks: readonly CheckedSystem[];
 }
 
-function comparisonText({ systems, cells, checks }: Found, io: Io): string {
+function comparisonText({ systems, cells, checks }: ComparisonResults, io: Io): string {
   const rows = comparedPresets.map((preset) => [
     preset === 'none' ? 'no faults' : preset,
     ...cells

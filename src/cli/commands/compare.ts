@@ -10,14 +10,14 @@ import {
   pagesOf,
   startPagesOf,
 } from '../../studies/index.ts';
-import { loneStudies } from '../../studies/named-studies.ts';
+import { standaloneStudies } from '../../studies/named-studies.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { isModule, namedSystem } from '../arguments/system-argument.ts';
 import { isWorkflowFile } from '../arguments/workflow-argument.ts';
 import { writeText } from '../files/files.ts';
 import { makeFolder, prepareReport, reportFolder } from '../files/report-folder.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { compareText, otherReport, unfinishedReport } from '../output/compare-output.ts';
+import { compareText, otherReportNote, unfinishedReport } from '../output/compare-output.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { wrapText } from '../output/layout.ts';
 import { taskProgressLine } from '../output/progress.ts';
@@ -34,10 +34,10 @@ export interface ComparePageArguments extends CompareArguments {
 
 export async function compareCommand(
   systems: readonly string[],
-  given: ComparePageArguments,
+  flags: ComparePageArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { quick = false, full = false, json = false, set = {} } = given;
+  const { quick = false, full = false, json = false, set = {} } = flags;
   if (systems.some((one) => isModule(one) || isWorkflowFile(one))) {
     if (Object.keys(set).length > 0)
       throw new UserError(
@@ -45,25 +45,25 @@ export async function compareCommand(
       );
     if (full)
       throw new UserError('--full applies only to the built-in studies; leave it out for modules');
-    const study = systems.find((one) => loneStudies.includes(one));
+    const study = systems.find((one) => standaloneStudies.includes(one));
     if (study !== undefined)
       throw new UserError(
         `"${study}" is a study, not a system, and cannot be compared with one; run it alone: ${io.calledAs} compare ${study}`,
       );
     const { compareOwn } = await import('./compare-own.ts');
-    return compareOwn(systems, given, io);
+    return compareOwn(systems, flags, io);
   }
   // An unknown name is reported with the most similar one, before any work.
-  const named = systems.length === 0 ? startPagesOf(quick, full) : pagesOf(systems);
+  const pageNames = systems.length === 0 ? startPagesOf(quick, full) : pagesOf(systems);
   validateSelection({ systems, quick, full, assumptions: set });
-  const out = await reportFolder(given.out, systems, io);
-  const pages = named.map((file) => join(out, file));
+  const out = await reportFolder(flags.out, systems, io);
+  const pages = pageNames.map((file) => join(out, file));
   const data = join(out, 'data.json');
-  const texts = pages.map((page) => page.replace(/html$/, 'md'));
-  await prepareReport(out, data, [...pages, ...texts], { version: 2, systems }, io);
+  const markdownFiles = pages.map((page) => page.replace(/html$/, 'md'));
+  await prepareReport(out, data, [...pages, ...markdownFiles], { version: 2, systems }, io);
   io.soFar?.(unfinishedReport(out, json, io));
-  const write = async (written: Comparison['pages']): Promise<void> => {
-    for (const { file, html } of written) await writeText(join(out, file), html, io);
+  const write = async (finishedPages: Comparison['pages']): Promise<void> => {
+    for (const { file, html } of finishedPages) await writeText(join(out, file), html, io);
   };
   const explorers = new Set<string>();
   const explore = async (explored: readonly string[]): Promise<void> => {
@@ -72,13 +72,18 @@ export async function compareCommand(
     const all = await Promise.all(missing.map((name) => namedSystem(name, io.cwd)));
     await writeExplorers(all, out, io);
   };
-  const early = async (written: Comparison['pages']): Promise<void> => {
-    await write(written);
+  const writeEarly = async (finishedPages: Comparison['pages']): Promise<void> => {
+    await write(finishedPages);
     if (!json) io.err(`${io.isLive ? '\r\u001b[K' : ''}The first page is ready: ${pages[0]}\n`);
     // Writes the explorer pages now rather than at the end, while the workers keep the other cores busy.
     await explore(reportSystems);
   };
-  const comparison = await compared(systems, { quick, full, assumptions: set, early }, json, io);
+  const comparison = await runComparison(
+    systems,
+    { quick, full, assumptions: set, early: writeEarly },
+    json,
+    io,
+  );
   await write(comparison.pages);
   for (const { file, text } of comparison.files) {
     await makeFolder(dirname(join(out, file)), io);
@@ -93,14 +98,14 @@ export async function compareCommand(
       'compare',
       ...systems,
       '--out',
-      given.out,
+      flags.out,
       ...(quick ? ['--quick'] : []),
       ...(full ? ['--full'] : []),
       ...setArguments(set),
     ];
     const command = `${io.calledAs} ${shellCommand(args)}`;
     io.out(compareText(comparison, { command, pages, data }, io));
-    if (out !== given.out) io.out(wrapText(otherReport(given.out), io.width));
+    if (out !== flags.out) io.out(wrapText(otherReportNote(flags.out), io.width));
   }
   return isEqual ? 0 : 1;
 }
@@ -110,7 +115,7 @@ function setArguments(set: Readonly<Record<string, string>>): readonly string[] 
   return pairs.length > 0 ? ['--set', ...pairs] : [];
 }
 
-async function compared(
+async function runComparison(
   systems: readonly string[],
   { early, ...options }: Required<Pick<CompareOptions, 'quick' | 'full' | 'assumptions' | 'early'>>,
   json: boolean,

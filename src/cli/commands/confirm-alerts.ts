@@ -76,8 +76,8 @@ export function confirmAlerts(
     const file = join(folder, 'test.yml');
     // Fixes the evaluation order of the groups, which promtool would otherwise vary between runs.
     const order = rules.map(({ name }) => name);
-    const given = { rule_files: names, evaluation_interval: interval, group_eval_order: order };
-    writeFileSync(file, JSON.stringify({ ...given, tests }));
+    const testFile = { rule_files: names, evaluation_interval: interval, group_eval_order: order };
+    writeFileSync(file, JSON.stringify({ ...testFile, tests }));
     const difference = runPromtool(file);
     const common = { tool: 'promtool', version, times: times.length } as const;
     return difference === undefined
@@ -131,10 +131,10 @@ function portableGroup({ name, rules }: RuleGroup) {
 }
 
 function seriesText({ __name__: name = '', ...labels }: Labels): string {
-  const inside = Object.entries(labels).map(
+  const labelTexts = Object.entries(labels).map(
     ([label, value]) => `${label}=${JSON.stringify(value)}`,
   );
-  return `${name}{${inside.join(',')}}`;
+  return `${name}{${labelTexts.join(',')}}`;
 }
 
 /**
@@ -142,11 +142,11 @@ function seriesText({ __name__: name = '', ...labels }: Labels): string {
  * node is not scraped.
  */
 function valuesText({ timesMs, values }: Series, everyMs: number): string {
-  const texts: string[] = [];
+  const tokens: string[] = [];
   for (const [index, value] of values.entries()) {
-    const place = Math.round((timesMs[index] as number) / everyMs);
-    while (texts.length < place) texts.push('_');
-    texts.push(value === null ? 'stale' : String(value));
+    const scrapeIndex = Math.round((timesMs[index] as number) / everyMs);
+    while (tokens.length < scrapeIndex) tokens.push('_');
+    tokens.push(value === null ? 'stale' : String(value));
   }
-  return texts.join(' ');
+  return tokens.join(' ');
 }

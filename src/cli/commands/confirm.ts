@@ -41,8 +41,10 @@ export function compareWithSpin(
   version: string,
   outcome: SpinOutcome,
 ): Confirmation {
-  const ownOf = (name: string) => result.properties.find((property) => property.name === name);
-  const isLate = ({ name }: ExportedProperty): boolean => ownOf(name)?.reason === 'late timers';
+  const checkedProperty = (name: string) =>
+    result.properties.find((property) => property.name === name);
+  const isLate = ({ name }: ExportedProperty): boolean =>
+    checkedProperty(name)?.reason === 'late timers';
   // Skip these properties: Spin searches the same states, so it also misses what follows a starved timeout.
   const late = model.properties.filter(isLate);
   const leftOut = [
@@ -63,12 +65,13 @@ export function compareWithSpin(
       `it stores ${formatCount(distinct)} states, but this check counts ${formatCount(result.distinct)}`,
     );
   for (const { name, verdict } of properties) {
-    const own = ownOf(name);
+    const checked = checkedProperty(name);
     // Our `unknown` (the goal may lie outside the bounds) matches Spin's `violated`: both mean that the goal is not
     // reached within the bounds.
-    const isOpen = own?.kind === 'reachable' && own.reason === 'bounds' && verdict === 'violated';
-    if (own?.verdict !== verdict && !isOpen)
-      differences.push(`${name} is ${verdict} in Spin and ${own?.verdict} in this check`);
+    const isOpen =
+      checked?.kind === 'reachable' && checked.reason === 'bounds' && verdict === 'violated';
+    if (checked?.verdict !== verdict && !isOpen)
+      differences.push(`${name} is ${verdict} in Spin and ${checked?.verdict} in this check`);
   }
   const agreed = differences.length === 0;
   const reasonField = agreed ? {} : { reason: differences.join('; ') };
@@ -87,19 +90,19 @@ function verdictOf(
 }
 
 /** Describes in words whether Spin agrees with the check. */
-export function describeConfirmation(confirmed: Confirmation): string {
-  const { version, agreed, reason, distinct = 0, seconds = 0, properties, leftOut } = confirmed;
+export function describeConfirmation(confirmation: Confirmation): string {
+  const { version, agreed, reason, distinct = 0, seconds = 0, properties, leftOut } = confirmation;
   const spin = `Spin ${version}`;
   if (agreed === null) return `No confirmation from ${spin}: ${reason}.`;
   if (!agreed)
     return `${spin} does not agree: ${reason}. One of the two is wrong; this is a bug in counterpoint, please report it with the command that you ran.`;
-  const same =
+  const agreementNote =
     properties.length === 0
       ? ''
       : `, and the same verdict on ${properties.map(({ name }) => name).join(', ')}`;
-  const silent =
+  const uncheckedNote =
     leftOut.length === 0
       ? ''
-      : ` It did not check ${leftOut.map(({ name, reason: why }) => `${name} (${why})`).join(', ')}.`;
-  return `${spin} agrees: ${formatCount(distinct)} states (in ${seconds} s)${same}.${silent}`;
+      : ` It did not check ${leftOut.map(({ name, reason: cause }) => `${name} (${cause})`).join(', ')}.`;
+  return `${spin} agrees: ${formatCount(distinct)} states (in ${seconds} s)${agreementNote}.${uncheckedNote}`;
 }

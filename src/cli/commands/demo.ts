@@ -40,10 +40,10 @@ const pageMarker = '<!-- counterpoint demo -->';
 export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitCode> {
   await assertReplaceable(out, io);
   await assertWritable(out, io);
-  const done = run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true });
-  const picture = scrolling(spaceTimeSvg(done, { hues: commitmentHues }), title);
+  const result = run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true });
+  const picture = scrolling(spaceTimeSvg(result, { hues: commitmentHues }), title);
   const suggestions = nextCommands.map(
-    ([what, command]) => `<li>${escapeHtml(what)}: ${code(`${io.calledAs} ${command}`)}</li>`,
+    ([label, command]) => `<li>${escapeHtml(label)}: ${code(`${io.calledAs} ${command}`)}</li>`,
   );
   const html = page(
     title,
@@ -53,7 +53,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
       `<figure>${picture}<figcaption>Time runs down. Amber: the participant has voted yes and does not know the ` +
         'decision.</figcaption></figure>',
       paragraph(escapeHtml(explanationText)),
-      `<h2>The trace</h2>${storyMarkup(done)}`,
+      `<h2>The trace</h2>${storyMarkup(result)}`,
       `<h2>Next</h2><ul>${suggestions.join('')}</ul>`,
     ].join(''),
   );
@@ -63,11 +63,11 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
     [
       wrapText(paint('bold', title, hasColour), width),
       `\n${wrapText(problemText, width)}\n`,
-      `${story(done, { width, lines: 30 })}\n`,
+      `${story(result, { width, lines: 30 })}\n`,
       wrapText(explanationText, width),
       `\n${wrapText(`The picture: ${paint('bold', out, hasColour)}`, width)}`,
       '\nNext:\n',
-      ...nextCommands.map(([what, command]) => `  ${what}\n    ${io.calledAs} ${command}\n`),
+      ...nextCommands.map(([label, command]) => `  ${label}\n    ${io.calledAs} ${command}\n`),
     ].join(''),
   );
   return 0;

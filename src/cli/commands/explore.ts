@@ -38,16 +38,16 @@ export interface ExploreArguments {
 }
 
 export async function exploreCommand(
-  typed: string,
-  given: ExploreArguments,
+  specifier: string,
+  flags: ExploreArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { out } = given;
-  if (out !== undefined && given.port !== undefined)
+  const { out } = flags;
+  if (out !== undefined && flags.port !== undefined)
     throw new UserError('--out writes a page that needs no server; leave out --port');
-  const port = portOf(given.port);
+  const port = portOf(flags.port);
   if (out !== undefined) await assertWritable(out, io);
-  const opened = await addSecondRun(await openArgument(typed, given, io), given.other, io);
+  const opened = await addSecondRun(await openArgument(specifier, flags, io), flags.other, io);
   if (out !== undefined) {
     const { named, options, session } = opened;
     const { explorerPage } = await import('../../explorer/page-file.ts');
@@ -58,7 +58,7 @@ export async function exploreCommand(
     return 0;
   }
   const server = await serve(opened.session, port, searcherOf(opened.named, io.cwd));
-  io.out(`${typed} is at ${server.url}\n`);
+  io.out(`${specifier} is at ${server.url}\n`);
   io.err('Ctrl-C ends it.\n');
   await new Promise<void>((resolve) => {
     io.onInterrupt(resolve);
@@ -75,9 +75,9 @@ async function addSecondRun(
 ): Promise<OpenedSystem> {
   if (name === undefined) return opened;
   const file = await readRunFile(name, io);
-  const called = basename(name);
-  const session = withComparison(opened.session, file, called);
-  return { ...opened, options: { ...opened.options, other: { name: called, file } }, session };
+  const fileName = basename(name);
+  const session = withComparison(opened.session, file, fileName);
+  return { ...opened, options: { ...opened.options, other: { name: fileName, file } }, session };
 }
 
 interface OpenedSystem {
@@ -86,46 +86,50 @@ interface OpenedSystem {
   readonly session: ExplorerSession;
 }
 
-async function openArgument(typed: string, given: ExploreArguments, io: Io): Promise<OpenedSystem> {
-  const timing = timingOf(given.timing);
-  const common = { scope: given.scope ?? {}, ...(timing === undefined ? {} : { timing }) };
-  if (!(await isRunFile(typed, io))) {
-    const named = await namedSystem(typed, io.cwd);
+async function openArgument(
+  specifier: string,
+  flags: ExploreArguments,
+  io: Io,
+): Promise<OpenedSystem> {
+  const timing = timingOf(flags.timing);
+  const common = { scope: flags.scope ?? {}, ...(timing === undefined ? {} : { timing }) };
+  if (!(await isRunFile(specifier, io))) {
+    const subject = await namedSystem(specifier, io.cwd);
     const options = {
       ...common,
-      parameters: given.set ?? {},
-      ...(await sessionOptionsOf(named, typed)),
+      parameters: flags.set ?? {},
+      ...(await sessionOptionsOf(subject, specifier)),
     };
     return {
-      named,
+      named: subject,
       options,
-      session: startSession(named, (system) => openSession(system, options)),
+      session: startSession(subject, (system) => openSession(system, options)),
     };
   }
-  if (given.set !== undefined)
+  if (flags.set !== undefined)
     throw new UserError(
-      `--set applies only to a SYSTEM; ${typed} is a run file, which has its own parameters`,
+      `--set applies only to a SYSTEM; ${specifier} is a run file, which has its own parameters`,
     );
-  const file = await readRunFile(typed, io);
-  const named = await systemOfFile(file, typed, io);
-  warnOfChange(file, named, io);
-  const options = { ...common, ...(await sessionOptionsOf(named, file.header.system)) };
-  const session = startSession(named, (system) =>
-    withPath(typed, io, () => openFile(system, file, options)),
+  const file = await readRunFile(specifier, io);
+  const subject = await systemOfFile(file, specifier, io);
+  warnOfChange(file, subject, io);
+  const options = { ...common, ...(await sessionOptionsOf(subject, file.header.system)) };
+  const session = startSession(subject, (system) =>
+    withPath(specifier, io, () => openFile(system, file, options)),
   );
   const corrected = session.loaded?.corrected;
   if (corrected !== undefined) io.err(`note: ${corrected.reason}\n`);
-  return { named, options: { ...options, file }, session };
+  return { named: subject, options: { ...options, file }, session };
 }
 
 /** The session options for a system: the module path and hash for run files, and the stages that the page can check. */
 export async function sessionOptionsOf(
   system: NamedSystem,
-  named: string,
+  specifier: string,
 ): Promise<Pick<SessionOptions, 'named' | 'module' | 'stages'>> {
   const { module } = system;
   const stages = (await stagesOf(system))?.map(({ reaches: _, ...stage }) => stage) ?? [];
-  return module === undefined ? { stages } : { named, module, stages };
+  return module === undefined ? { stages } : { named: specifier, module, stages };
 }
 
 /** Where a page can import the system from. */
@@ -155,10 +159,10 @@ export async function exportOf(
 
 /** Opens the explorer session. This runs the user's code, so exceptions are reported as errors of the user's module. */
 function startSession(
-  named: NamedSystem,
+  subject: NamedSystem,
   open: (system: Exclude<NamedSystem['system'], { kind: 'transition-system' }>) => ExplorerSession,
 ): ExplorerSession {
-  const { system, typed } = named;
+  const { system, typed } = subject;
   if (system.kind === 'transition-system') {
     rejectBpmn(typed);
     throw new UserError(
@@ -168,40 +172,43 @@ function startSession(
   try {
     return open(system);
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
 }
 
-const modules = ['.ts', '.mts', '.cts', '.js', '.mjs', '.cjs', '.tsx', '.jsx'];
+const moduleExtensions = ['.ts', '.mts', '.cts', '.js', '.mjs', '.cjs', '.tsx', '.jsx'];
 
 /** Whether the argument is a run file: any file that is not a built-in name, a module or a workflow. */
-async function isRunFile(typed: string, { cwd }: Io): Promise<boolean> {
-  if (typed === '-' || extname(typed) === '.jsonl') return true;
-  if (isWorkflowFile(typed)) {
-    const text = await readText(typed, { cwd }).catch(() => '');
+async function isRunFile(specifier: string, { cwd }: Io): Promise<boolean> {
+  if (specifier === '-' || extname(specifier) === '.jsonl') return true;
+  if (isWorkflowFile(specifier)) {
+    const text = await readText(specifier, { cwd }).catch(() => '');
     return /^\s*\{\s*"counterpoint"/.test(text);
   }
-  if (builtInSystems().some(({ name }) => name === typed) || modules.includes(extname(typed)))
+  if (
+    builtInSystems().some(({ name }) => name === specifier) ||
+    moduleExtensions.includes(extname(specifier))
+  )
     return false;
-  return stat(resolve(cwd, typed)).then(
+  return stat(resolve(cwd, specifier)).then(
     (found) => found.isFile(),
     () => false,
   );
 }
 
-function timingOf(typed: string | undefined): Timing | undefined {
-  if (typed === undefined || typed === 'asynchronous' || typed === 'synchronous') return typed;
-  const but = typed === 'timed' ? ', since the explorer has no clock' : '';
+function timingOf(text: string | undefined): Timing | undefined {
+  if (text === undefined || text === 'asynchronous' || text === 'synchronous') return text;
+  const reason = text === 'timed' ? ', since the explorer has no clock' : '';
   throw new UserError(
-    `--timing is "${typed}"; it must be asynchronous (timers fire at any moment) or synchronous${but}`,
+    `--timing is "${text}"; it must be asynchronous (timers fire at any moment) or synchronous${reason}`,
   );
 }
 
-function portOf(typed: string | undefined): number {
-  if (typed === undefined) return 0;
-  const port = Number(typed);
-  if (/^\d+$/.test(typed) && port <= 65_535) return port;
+function portOf(text: string | undefined): number {
+  if (text === undefined) return 0;
+  const port = Number(text);
+  if (/^\d+$/.test(text) && port <= 65_535) return port;
   throw new UserError(
-    `--port is "${typed}"; it must be a whole number from 0 (a free port) to 65535`,
+    `--port is "${text}"; it must be a whole number from 0 (a free port) to 65535`,
   );
 }

@@ -19,11 +19,11 @@ export async function writeExplorers(
   const { exportOf, sessionOptionsOf } = await import('./explore.ts');
   const writeBatch = async (batch: readonly NamedSystem[]): Promise<readonly string[]> => {
     const pages = await Promise.all(
-      batch.map(async (named) => ({
-        title: named.typed,
-        system: await exportOf(named, io.cwd),
-        options: await sessionOptionsOf(named, named.typed),
-        instance: instantiate(requireMachines(named)),
+      batch.map(async (subject) => ({
+        title: subject.typed,
+        system: await exportOf(subject, io.cwd),
+        options: await sessionOptionsOf(subject, subject.typed),
+        instance: instantiate(requireMachines(subject)),
       })),
     );
     try {
@@ -39,7 +39,7 @@ export async function writeExplorers(
   const supported = systems.filter(({ isCode }) => !isCode);
   const batches = [
     supported.filter(({ module }) => module === undefined),
-    ...supported.filter(({ module }) => module !== undefined).map((named) => [named]),
+    ...supported.filter(({ module }) => module !== undefined).map((subject) => [subject]),
   ];
   return (await Promise.all(batches.filter((batch) => batch.length > 0).map(writeBatch))).flat();
 }

@@ -9,19 +9,19 @@ import { wrapText } from '../output/layout.ts';
 
 /** Reads `--export promela [FILE]`. */
 export function exportTarget(args: readonly string[]): { readonly file: string | undefined } {
-  const [format = '', file, ...more] = args;
+  const [format = '', file, ...rest] = args;
   if (format !== 'promela')
     throw new UserError(`--export is "${format}"; it must be promela (the input language of Spin)`);
-  if (more.length > 0)
+  if (rest.length > 0)
     throw new UserError(
-      `--export promela takes one file but was given ${[file, ...more].join(' and ')}; put SYSTEM before the options`,
+      `--export promela takes one file but was given ${[file, ...rest].join(' and ')}; put SYSTEM before the options`,
     );
   return { file };
 }
 
 /** `makeModel` builds the Promela model of the check; it returns undefined if the budget was exhausted. */
 export async function exportCommand(
-  named: NamedSystem,
+  subject: NamedSystem,
   makeModel: () => Promise<PromelaModel | undefined>,
   { file, json }: { readonly file: string | undefined; readonly json: boolean },
   io: Io,
@@ -43,8 +43,8 @@ export async function exportCommand(
     return 0;
   }
   await writeText(file, model.text, io);
-  const { text: _, ...said } = model;
-  if (json) io.out(jsonDocument({ system: named.system.name, file, ...said }));
+  const { text: _, ...metadata } = model;
+  if (json) io.out(jsonDocument({ system: subject.system.name, file, ...metadata }));
   else io.out(exportText(model, file, io));
   return 0;
 }

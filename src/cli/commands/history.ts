@@ -33,35 +33,37 @@ export interface HistoryArguments {
 
 export async function historyCommand(
   path: string,
-  given: HistoryArguments,
+  flags: HistoryArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { model: typed, maxSteps, json = false } = given;
-  if (typed === undefined)
+  const { model: specifier, maxSteps, json = false } = flags;
+  if (specifier === undefined)
     throw new UserError(
       'a history is checked against a model; add --model register, --model kv or --model MODULE',
     );
-  const named = await loadModel(typed, io.cwd);
+  const namedModel = await loadModel(specifier, io.cwd);
   const source = path === '-' ? 'standard input' : path;
   // A custom model may separate keys from values itself.
-  const keyed = given.keyed ?? (named.module === undefined ? undefined : false);
+  const keyed = flags.keyed ?? (namedModel.module === undefined ? undefined : false);
   const text = await readText(path, io);
   const history = readHistory(text, source, keyed === undefined ? {} : { keyed });
   const { operations, lines, failed } = history;
   try {
-    const result = checkHistory(operations, named.model, {
+    const result = checkHistory(operations, namedModel.model, {
       ...(maxSteps === undefined ? {} : { maxSteps }),
       where: (index) => `${source} line ${lines[index]}`,
     });
     const seen =
-      result.explanation && seenDespiteFailure(operations, failed, named.model, result.explanation);
-    const quoted = result.verdict === 'violated' && !seen && quotedNumber(operations, named.model);
+      result.explanation &&
+      seenDespiteFailure(operations, failed, namedModel.model, result.explanation);
+    const quoted =
+      result.verdict === 'violated' && !seen && quotedNumber(operations, namedModel.model);
     const hint = seen ? describeHint(seen) : quoted ? quotedNumberHint(quoted, history) : undefined;
     if (json) io.out(jsonDocument(historyJson(result, hint)));
-    else io.out(historyText(result, history, hint, path, given, io));
+    else io.out(historyText(result, history, hint, path, flags, io));
     return exitCodeByVerdict[result.verdict];
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(namedModel, error);
   }
 }
 
@@ -95,13 +97,13 @@ function historyText(
   { operations, lines, failed }: History,
   hint: string | undefined,
   path: string,
-  given: HistoryArguments,
+  flags: HistoryArguments,
   io: Io,
 ): string {
   const { width, hasColour, calledAs } = io;
-  const description = ['history', path, '--model', given.model as string];
-  if (given.keyed !== undefined) description.push(given.keyed ? '--keyed' : '--no-keyed');
-  if (given.maxSteps !== undefined) description.push('--max-steps', String(given.maxSteps));
+  const description = ['history', path, '--model', flags.model as string];
+  if (flags.keyed !== undefined) description.push(flags.keyed ? '--keyed' : '--no-keyed');
+  if (flags.maxSteps !== undefined) description.push('--max-steps', String(flags.maxSteps));
   const numbers = new Map(operations.map((operation, index) => [operation, lines[index]]));
   const lineOf = (operation: Operation): string => String(numbers.get(operation) ?? '');
   return [
@@ -118,10 +120,10 @@ function describeCounts(
   all: readonly Operation[],
   failed: number,
 ): string {
-  const open = all.filter(isPending).length;
+  const pendingCount = all.filter(isPending).length;
   const parts = [`${model}: ${pluralize(all.length, 'operation')}`];
   if (failed > 0) parts.push(`${failed} more failed`);
-  if (open > 0) parts.push(`${open} of them without a response`);
+  if (pendingCount > 0) parts.push(`${pendingCount} of them without a response`);
   if (partitions.length > 1) parts.push(`${partitions.length} keys`);
   parts.push(`${pluralize(steps, 'step')} tried`);
   return parts.join(', ');
@@ -136,9 +138,11 @@ function describeVerdict(result: HistoryResult): string {
     case 'violated':
       return `violated: not linearizable, no order explains every response${keySuffix(explanation)}`;
     case 'unknown': {
-      const open = partitions.filter((one) => one.verdict === 'unknown').length;
+      const undecidedCount = partitions.filter((one) => one.verdict === 'unknown').length;
       const keysNote =
-        partitions.length > 1 ? ` with ${open} of ${partitions.length} keys undecided` : '';
+        partitions.length > 1
+          ? ` with ${undecidedCount} of ${partitions.length} keys undecided`
+          : '';
       const hint = spent === 'memory' ? 'check a shorter part of the history' : 'raise --max-steps';
       return (
         `unknown: the ${spent} ${spent === 'memory' ? 'was' : 'were'} exhausted${keysNote}, and no violation was ` +

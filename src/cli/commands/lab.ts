@@ -31,7 +31,7 @@ const packageFile = (path: string): string =>
 export async function labCommand(
   number: string,
   paths: readonly string[],
-  given: LabArguments,
+  flags: LabArguments,
   io: Io,
 ): Promise<ExitCode> {
   const name = Object.keys(labs).find((one) => one === number || one.startsWith(`${number}-`));
@@ -39,20 +39,20 @@ export async function labCommand(
     throw new UserError(
       `there is no lab "${number}"; the labs are ${Object.keys(labs).join(', ')}`,
     );
-  const modes = [given.init && '--init', given.solution && '--solution', paths[0]].filter(Boolean);
+  const modes = [flags.init && '--init', flags.solution && '--solution', paths[0]].filter(Boolean);
   if (modes.length > 1) throw new UserError(`give either ${modes[0]} or ${modes[1]}, not both`);
-  if (given.init) return writeStarter(name, given, io);
+  if (flags.init) return writeStarter(name, flags, io);
 
   const files =
-    paths.length > 0 ? await submissions(paths, io) : [await defaultFile(name, given, io)];
+    paths.length > 0 ? await findSubmissions(paths, io) : [await defaultFile(name, flags, io)];
   const isDetailed = files.length === 1 && (paths.length === 0 || files[0] === paths[0]);
   const results = [];
   for (const file of files) {
-    const grade = await gradeInThread(name, file, io.cwd, (given.timeout ?? 10) * 1000);
-    if (given.json) results.push(gradeJson(grade, file));
+    const grade = await gradeInThread(name, file, io.cwd, (flags.timeout ?? 10) * 1000);
+    if (flags.json) results.push(gradeJson(grade, file));
     else io.out(isDetailed ? gradeText(grade, io.width) : gradeLine(grade, file));
   }
-  if (given.json) io.out(jsonDocument({ lab: name, submissions: results }));
+  if (flags.json) io.out(jsonDocument({ lab: name, submissions: results }));
   return 0;
 }
 
@@ -91,7 +91,7 @@ async function defaultFile(name: string, { solution }: LabArguments, io: Io): Pr
   );
 }
 
-async function submissions(paths: readonly string[], io: Io): Promise<readonly string[]> {
+async function findSubmissions(paths: readonly string[], io: Io): Promise<readonly string[]> {
   const files: string[] = [];
   for (const pattern of paths)
     for (const path of await expandGlob(pattern, io)) {

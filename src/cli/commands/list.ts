@@ -28,31 +28,32 @@ export interface ListArguments {
 }
 
 export async function listCommand(
-  typed: string | undefined,
-  given: ListArguments,
+  specifier: string | undefined,
+  flags: ListArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const all = typed === undefined || groupNames.includes(typed);
-  if (given.picture !== undefined) await drawMachines(all ? undefined : typed, given.picture, io);
-  const listed = (all ? builtInSystems() : [await loadListedSystem(typed, io)]).map(entryOf);
+  const all = specifier === undefined || groupNames.includes(specifier);
+  if (flags.picture !== undefined)
+    await drawMachines(all ? undefined : specifier, flags.picture, io);
+  const listed = (all ? builtInSystems() : [await loadListedSystem(specifier, io)]).map(entryOf);
   const faults = Object.entries(presets).map(([name, { description }]) => ({ name, description }));
-  if (given.json === true) io.out(jsonDocument({ systems: listed, presets: faults }));
-  else if (typed === undefined) io.out(overview(listed, io));
-  else if (typed === 'presets') io.out(namesText('fault presets, for --faults', faults, io));
-  else if (typed === 'calibration')
+  if (flags.json === true) io.out(jsonDocument({ systems: listed, presets: faults }));
+  else if (specifier === undefined) io.out(overview(listed, io));
+  else if (specifier === 'presets') io.out(namesText('fault presets, for --faults', faults, io));
+  else if (specifier === 'calibration')
     io.out(namesText('published models', listed.filter(isCalibration), io));
-  else io.out([...listed.map((entry) => entryText(entry, io)), stagesText(typed, io)].join(''));
+  else io.out([...listed.map((entry) => entryText(entry, io)), stagesText(specifier, io)].join(''));
   return 0;
 }
 
 /** Draws the machines of a system, each once. */
-async function drawMachines(typed: string | undefined, file: string, io: Io): Promise<void> {
-  if (typed === undefined)
+async function drawMachines(specifier: string | undefined, file: string, io: Io): Promise<void> {
+  if (specifier === undefined)
     throw new UserError('--picture draws the machines of one system; name it, as in list raft');
-  const { nodes } = instantiate(requireMachines(await namedSystem(typed, io.cwd)));
+  const { nodes } = instantiate(requireMachines(await namedSystem(specifier, io.cwd)));
   const hosted = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
   const machines = new Map(hosted.map(({ stepper }) => [stepper.machine.id, stepper.machine]));
-  await writeText(file, await statechart(machineChart(typed, [...machines.values()])), io);
+  await writeText(file, await statechart(machineChart(specifier, [...machines.values()])), io);
 }
 
 /** Group names that `list` accepts in place of a system name. */
@@ -60,13 +61,16 @@ const groupNames = ['presets', 'calibration'];
 
 const isCalibration = ({ name }: Entry): boolean => name.startsWith('calibration/');
 
-async function loadListedSystem(typed: string, io: Io): Promise<AnySystem | AnyTransitionSystem> {
-  const named = await namedSystem(typed, io.cwd);
+async function loadListedSystem(
+  specifier: string,
+  io: Io,
+): Promise<AnySystem | AnyTransitionSystem> {
+  const subject = await namedSystem(specifier, io.cwd);
   try {
-    entryOf(named.system);
-    return named.system;
+    entryOf(subject.system);
+    return subject.system;
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
 }
 
@@ -98,8 +102,8 @@ function entryOf(system: AnySystem | AnyTransitionSystem) {
 function parametersOf(system: AnySystem | AnyTransitionSystem) {
   const specs: ParameterSpecs = system.parameters ?? {};
   const defaults = system.kind === 'system' ? instantiate(system).parameters : {};
-  return Object.entries(specs).map(([name, given]) => {
-    const spec = specificationOf(given);
+  return Object.entries(specs).map(([name, flags]) => {
+    const spec = specificationOf(flags);
     return {
       name,
       default: defaults[name] ?? spec.default,
@@ -128,11 +132,11 @@ function overview(entries: readonly Entry[], io: Io): string {
   const longest = Math.max(...listed.map(({ name }) => name.length));
   const rows = listed.map(({ name, description }) => {
     const variants = entries.filter(({ variantOf }) => variantOf === name).length;
-    const more = variants === 0 ? '' : ` (+${variants})`;
-    const room = io.width - longest - 2 - more.length;
-    return `${name.padEnd(longest)}  ${truncate(description ?? '', room)}${more}\n`;
+    const variantNote = variants === 0 ? '' : ` (+${variants})`;
+    const maxWidth = io.width - longest - 2 - variantNote.length;
+    return `${name.padEnd(longest)}  ${truncate(description ?? '', maxWidth)}${variantNote}\n`;
   });
-  const published = entries.filter(isCalibration).length;
+  const calibrationCount = entries.filter(isCalibration).length;
   const line = (text: string): string => wrapText(text, io.width, 0, 2);
   return [
     ...rows,
@@ -140,14 +144,14 @@ function overview(entries: readonly Entry[], io: Io): string {
     line('(+2) counts variants. For more, run `list` with one of:'),
     line('SYSTEM: one system in detail, with its variants, parameters, scenarios and properties'),
     line('presets: faults by name, for --faults'),
-    line(`calibration: ${published} published models that validate the checker`),
+    line(`calibration: ${calibrationCount} published models that validate the checker`),
   ].join('');
 }
 
 /** Truncates the text at a word boundary. */
-function truncate(text: string, room: number): string {
-  if (text.length <= room) return text;
-  return `${text.slice(0, Math.max(0, room - 3)).replace(/[:;,.]?\s+\S*$/, '')}...`;
+function truncate(text: string, maxWidth: number): string {
+  if (text.length <= maxWidth) return text;
+  return `${text.slice(0, Math.max(0, maxWidth - 3)).replace(/[:;,.]?\s+\S*$/, '')}...`;
 }
 
 interface DescribedItem {
@@ -198,8 +202,8 @@ function entryText(entry: Entry, io: Io): string {
  * Lists the check stages of a built-in system. It looks up the command-line argument, because a user's system may have
  * the same name as a built-in one.
  */
-function stagesText(typed: string, io: Io): string {
-  const stages = Object.hasOwn(checkStages, typed) ? (checkStages[typed] ?? []) : [];
+function stagesText(specifier: string, io: Io): string {
+  const stages = Object.hasOwn(checkStages, specifier) ? (checkStages[specifier] ?? []) : [];
   const rows = stages.map(({ description }, index) => [`${index + 1}.`, description]);
   return section('bounds that check covers by default', rows, io);
 }

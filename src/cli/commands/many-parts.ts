@@ -32,31 +32,31 @@ const singleShard: Shard = { index: 1, of: 1 };
 const sliceSize = 100;
 
 export async function partsCommand(
-  named: NamedSystem,
+  subject: NamedSystem,
   system: AnySystem,
-  given: ManyArguments & { readonly parts: string },
+  flags: ManyArguments & { readonly parts: string },
   io: Io,
 ): Promise<ExitCode> {
-  const { json = false, shard = singleShard, workers = 1 } = given;
-  const options = await optionsOf(given, io);
+  const { json = false, shard = singleShard, workers = 1 } = flags;
+  const options = await optionsOf(flags, io);
   const { question, properties } = manyConfigOf(system, options);
   const parts = await openParts(
-    given.parts,
+    flags.parts,
     {
       release,
-      typed: named.typed,
-      ...(named.module === undefined ? {} : { module: named.module }),
-      code: await codeFingerprint(named, io.cwd),
+      typed: subject.typed,
+      ...(subject.module === undefined ? {} : { module: subject.module }),
+      code: await codeFingerprint(subject, io.cwd),
       options,
       question,
       properties,
-      situation: runOptionArguments(given),
+      situation: runOptionArguments(flags),
     },
     io,
   );
   const blocks = blocksOf(shard, question.asked);
-  const present = new Set(await parts.present());
-  const missing = blocks.filter((block) => !present.has(block));
+  const existingBlocks = new Set(await parts.present());
+  const missing = blocks.filter((block) => !existingBlocks.has(block));
   const compute = async (numbers: readonly number[], onBlock: Parts['write']): Promise<void> => {
     const runs = numbers.reduce((sum, one) => sum + blockRunCount(one, question.asked), 0);
     const line = progressLine(runs, json, io);
@@ -68,7 +68,7 @@ export async function partsCommand(
     };
     try {
       await executeSlices(
-        { system, typed: named.typed, options, workers, parts: slices, progress },
+        { system, typed: subject.typed, options, workers, parts: slices, progress },
         io,
       );
     } finally {
@@ -77,28 +77,28 @@ export async function partsCommand(
   };
   if (parts.header.code === undefined) {
     const verified = new Set<number>();
-    await compute([...present], async (block, content) => {
+    await compute([...existingBlocks], async (block, content) => {
       if (isSameBlock(await parts.read(block), content)) verified.add(block);
     });
-    if (verified.size < present.size)
+    if (verified.size < existingBlocks.size)
       throw new UserError(
-        `${given.parts} was written by version ${parts.header.release}, and its runs could not be reproduced with today's code; name another folder`,
+        `${flags.parts} was written by version ${parts.header.release}, and its runs could not be reproduced with today's code; name another folder`,
       );
   }
   await compute(missing, parts.write);
   const requested = blocks.reduce((sum, block) => sum + blockRunCount(block, question.asked), 0);
   const total = new Total({ ...question, asked: requested }, properties);
-  const there = new Set(await parts.present());
-  for (const block of blocks) if (there.has(block)) total.add(await parts.read(block));
+  const storedBlocks = new Set(await parts.present());
+  for (const block of blocks) if (storedBlocks.has(block)) total.add(await parts.read(block));
   const summary = withReportedVerdict(total.summary());
-  const done = {
+  const completed = {
     shard,
-    folder: given.parts,
+    folder: flags.parts,
     blocks: blocks.length,
     found: blocks.length - missing.length,
-    made: missing.filter((block) => there.has(block)).length,
+    made: missing.filter((block) => storedBlocks.has(block)).length,
   };
-  io.out(json ? jsonDocument(partsJson(summary, done)) : partsText(summary, done, io));
+  io.out(json ? jsonDocument(partsJson(summary, completed)) : partsText(summary, completed, io));
   return exitCodeByVerdict[summary.verdict];
 }
 
@@ -138,14 +138,14 @@ function blockCollector(
   { question, properties }: PartsHeader,
   onBlock: Parts['write'],
 ): (slice: Slice) => Promise<void> {
-  const open = new Map<number, Slice[]>();
+  const slicesByBlock = new Map<number, Slice[]>();
   return async (slice) => {
     const block = Math.floor(((slice.runs[0]?.index ?? 1) - 1) / blockSize);
-    const slices = [...(open.get(block) ?? []), slice];
-    open.set(block, slices);
+    const slices = [...(slicesByBlock.get(block) ?? []), slice];
+    slicesByBlock.set(block, slices);
     const runs = slices.reduce((sum, one) => sum + one.runs.length, 0);
     if (runs < blockRunCount(block, question.asked)) return;
-    open.delete(block);
+    slicesByBlock.delete(block);
     await onBlock(block, blockOf(slices, properties));
   };
 }

@@ -38,28 +38,28 @@ export type ManyArguments = RunArguments & {
 };
 
 export async function manyCommand(
-  named: NamedSystem,
+  subject: NamedSystem,
   system: AnySystem,
-  given: ManyArguments,
+  flags: ManyArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { runs, trace, json = false } = given;
+  const { runs, trace, json = false } = flags;
   if (trace !== undefined) await assertWritable(trace, io);
-  const options = await optionsOf(given, io);
-  rejectManagedCrash(named, system, options, crashedNodes(options.faults ?? []));
-  const other = given.against === undefined ? undefined : await namedSystem(given.against, io.cwd);
+  const options = await optionsOf(flags, io);
+  rejectManagedCrash(subject, system, options, crashedNodes(options.faults ?? []));
+  const other = flags.against === undefined ? undefined : await namedSystem(flags.against, io.cwd);
   const otherSystem = other && requireMachines(other);
   const line = progressLine(runs * (other === undefined ? 1 : 2), json, io);
-  const workers = io.hasThreads ? (given.workers ?? defaultWorkers(runs)) : 1;
+  const workers = io.hasThreads ? (flags.workers ?? defaultWorkers(runs)) : 1;
   const simulate = (one: AnySystem, { typed }: NamedSystem): Promise<readonly Slice[]> =>
     collectSlices({ system: one, typed, options, workers, progress: line.progress }, io);
   let slices: readonly Slice[];
   let others: readonly Slice[] = [];
   try {
-    slices = await simulate(system, named);
+    slices = await simulate(system, subject);
     // After Ctrl-C the other system is not run at all.
-    const isWhole = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
-    if (isWhole && other && otherSystem) others = await simulate(otherSystem, other);
+    const isComplete = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
+    if (isComplete && other && otherSystem) others = await simulate(otherSystem, other);
   } finally {
     line.end();
   }
@@ -75,23 +75,23 @@ export async function manyCommand(
   const file =
     trace === undefined
       ? undefined
-      : await writeFirstViolation(summary, named, system, options, trace, io);
-  const unheard =
+      : await writeFirstViolation(summary, subject, system, options, trace, io);
+  const unhandled =
     summary.runs === 0
       ? []
-      : findUnhandledMessages(system, optionsOfRun(system, options, `${given.seed}/1`));
-  const repeat = (seed: string): string => singleRunCommand(named, given, seed, io);
+      : findUnhandledMessages(system, optionsOfRun(system, options, `${flags.seed}/1`));
+  const repeat = (seed: string): string => singleRunCommand(subject, flags, seed, io);
   io.out(
     json
-      ? jsonDocument({ ...manyJson(summary, comparison, file), ...unhandledField(unheard) })
+      ? jsonDocument({ ...manyJson(summary, comparison, file), ...unhandledField(unhandled) })
       : manyText(
           summary,
           comparison,
-          { command: reproduceCommand(named, given, io), repeat, trace, file },
+          { command: reproduceCommand(subject, flags, io), repeat, trace, file },
           io,
         ) +
           (summary.runs === 0 ? '' : notEvaluatedNote(system, summary.properties, io.width)) +
-          unhandledWarning(unheard, io.width),
+          unhandledWarning(unhandled, io.width),
   );
   const verdicts = [summary.verdict];
   if (comparison !== undefined) verdicts.push(comparison?.many.verdict ?? 'unknown');
@@ -99,15 +99,15 @@ export async function manyCommand(
   return exitCodeByVerdict[worst ?? 'holds'];
 }
 
-export async function optionsOf(given: ManyArguments, io: Io): Promise<ManyOptions> {
-  const { seed, runs, crashes } = given;
-  const faults = await faultsArgument(given.faults, io);
+export async function optionsOf(flags: ManyArguments, io: Io): Promise<ManyOptions> {
+  const { seed, runs, crashes } = flags;
+  const faults = await faultsArgument(flags.faults, io);
   const explicitFaults = typeof faults === 'string' ? [] : (faults ?? []);
   return {
     seed,
     runs,
-    ...runOptionsFromArguments(given),
-    ...(await workloadArgument(given.workload, io)),
+    ...runOptionsFromArguments(flags),
+    ...(await workloadArgument(flags.workload, io)),
     ...(typeof faults === 'string' ? { preset: faults } : {}),
     faults: [...explicitFaults, ...crashes],
   };
@@ -119,19 +119,20 @@ function defaultWorkers(runs: number): number {
 }
 
 /** Shows how many runs are done, and how long the rest takes. */
-export function progressLine(of: number, json: boolean, io: Io) {
+export function progressLine(total: number, json: boolean, io: Io) {
   const line = statusLine(io, json);
-  const began = performance.now();
-  let done = 0;
+  const startedAt = performance.now();
+  let completed = 0;
   let violations = 0;
   return {
     progress({ runs }: Slice): void {
-      done += runs.length;
+      completed += runs.length;
       violations += runs.filter(({ verdict }) => verdict === 'violated').length;
-      const secondsLeft = ((performance.now() - began) / 1000 / done) * (of - done);
+      const secondsLeft =
+        ((performance.now() - startedAt) / 1000 / completed) * (total - completed);
       line.show(
         () =>
-          `${formatCount(done)} of ${pluralize(of, 'run')}, ${progressBar(done / of)}, ${pluralize(violations, 'violation')}, ${Math.round(secondsLeft)} s left`,
+          `${formatCount(completed)} of ${pluralize(total, 'run')}, ${progressBar(completed / total)}, ${pluralize(violations, 'violation')}, ${Math.round(secondsLeft)} s left`,
       );
     },
     end: line.end,
@@ -141,7 +142,7 @@ export function progressLine(of: number, json: boolean, io: Io) {
 /** Repeats the first run that violates a property, and writes its run file. */
 async function writeFirstViolation(
   { violations }: ManyRuns,
-  named: NamedSystem,
+  subject: NamedSystem,
   system: AnySystem,
   options: ManyOptions,
   trace: string,
@@ -150,25 +151,25 @@ async function writeFirstViolation(
   const seed = violations[0]?.seeds[0];
   if (seed === undefined) return undefined;
   const rerun = run(system, { ...optionsOfRun(system, options, seed), trace: 'decisions' });
-  const file = runFileOf(rerun, named.module);
-  await writeRunFile(trace, { ...file, header: { ...file.header, system: named.typed } }, io);
+  const file = runFileOf(rerun, subject.module);
+  await writeRunFile(trace, { ...file, header: { ...file.header, system: subject.typed } }, io);
   return trace;
 }
 
-function reproduceCommand({ typed }: NamedSystem, given: ManyArguments, io: Io): string {
-  const args = ['run', typed, '--seed', String(given.seed), '--runs', String(given.runs)];
-  if (given.against !== undefined) args.push('--against', given.against);
-  args.push(...runOptionArguments(given));
+function reproduceCommand({ typed }: NamedSystem, flags: ManyArguments, io: Io): string {
+  const args = ['run', typed, '--seed', String(flags.seed), '--runs', String(flags.runs)];
+  if (flags.against !== undefined) args.push('--against', flags.against);
+  args.push(...runOptionArguments(flags));
   return `${io.calledAs} ${shellCommand(args)}`;
 }
 
 /** The command that shows one of the runs. */
 function singleRunCommand(
   { typed }: NamedSystem,
-  given: ManyArguments,
+  flags: ManyArguments,
   seed: string,
   io: Io,
 ): string {
-  const args = ['run', typed, '--seed', seed, ...runOptionArguments(given), '--story'];
+  const args = ['run', typed, '--seed', seed, ...runOptionArguments(flags), '--story'];
   return `${io.calledAs} ${shellCommand(args)}`;
 }

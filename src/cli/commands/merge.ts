@@ -25,13 +25,13 @@ export async function mergeCommand(
   for (const block of blocks) total.add(await read(block));
   const summary = withReportedVerdict(total.summary());
   const count = Math.ceil(question.asked / blockSize);
-  const there = new Set(blocks);
+  const storedBlocks = new Set(blocks);
   const missing = Array.from({ length: count }, (_, block) => block).filter(
-    (block) => !there.has(block),
+    (block) => !storedBlocks.has(block),
   );
   if (missing.length > 0) io.err(`${describeMissingBlocks(missing, count, folder)}\n`);
-  const argsFor = (seed: string, more: readonly string[]): string =>
-    `${io.calledAs} ${shellCommand(['run', typed, '--seed', seed, ...more, ...situation])}`;
+  const argsFor = (seed: string, extraArguments: readonly string[]): string =>
+    `${io.calledAs} ${shellCommand(['run', typed, '--seed', seed, ...extraArguments, ...situation])}`;
   io.out(
     json
       ? jsonDocument(manyJson(summary, undefined, undefined))

@@ -34,83 +34,83 @@ export interface ReplayArguments {
 
 export async function replayCommand(
   path: string,
-  given: ReplayArguments,
+  flags: ReplayArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const asExport = given.export && traceExport(given.export, given);
+  const exportRequest = flags.export && traceExport(flags.export, flags);
   const file = await readRunFile(path, io);
-  if (given.recorded === true) return showRecorded(path, file, given, io);
-  const named = await systemOfFile(file, path, io).catch((error: unknown) => {
-    const needsSystem = asExport !== undefined || given.against !== undefined;
+  if (flags.recorded === true) return showRecorded(path, file, flags, io);
+  const subject = await systemOfFile(file, path, io).catch((error: unknown) => {
+    const needsSystem = exportRequest !== undefined || flags.against !== undefined;
     if (!(error instanceof SystemUnavailable) || error.opened === undefined || needsSystem)
       throw error;
     return error.opened;
   });
-  if (!('system' in named)) {
-    const result = { ...named, ...cannotReplay, system: file.header.system };
+  if (!('system' in subject)) {
+    const result = { ...subject, ...cannotReplay, system: file.header.system };
     io.out(
-      given.json === true
+      flags.json === true
         ? jsonDocument(replayJson(file, result))
-        : replayText(path, file, result, given, io),
+        : replayText(path, file, result, flags, io),
     );
     return exitCodeByVerdict[result.verdict];
   }
-  const { system } = named;
+  const { system } = subject;
   if (system.kind === 'transition-system')
     throw new UserError(
       `${path} is a run of "${system.name}", an abstract system, which has no decisions to replay; use \`check\``,
     );
-  warnOfChange(file, named, io);
-  const source = { named: named.typed, module: named.module };
+  warnOfChange(file, subject, io);
+  const source = { named: subject.typed, module: subject.module };
   let opened: OpenedRun;
   try {
     opened = withPath(path, io, () => openRun(system, file, source));
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
   const result = { ...opened, ...replayVerdict(system, file, opened), system: system.name };
   const comparison =
-    given.against === undefined
+    flags.against === undefined
       ? undefined
       : compareRuns(
           system,
           source,
           [path, file],
-          [given.against, await readRunFile(given.against, io)],
+          [flags.against, await readRunFile(flags.against, io)],
         );
-  let written: string | undefined;
-  if (asExport !== undefined) {
+  let exportNote: string | undefined;
+  if (exportRequest !== undefined) {
     if (opened.replay === undefined)
       throw new UserError(`${sourceName(path)} cannot be exported: ${opened.note}`);
-    written = await writeExport(opened.replay, asExport, io);
-    if (written === undefined) {
+    exportNote = await writeExport(opened.replay, exportRequest, io);
+    if (exportNote === undefined) {
       if (opened.note !== undefined) io.err(`note: ${opened.note}\n`);
       return exitCodeByVerdict[result.verdict];
     }
   }
   io.out(
-    given.json === true
+    flags.json === true
       ? jsonDocument({
           ...replayJson(file, result),
           ...(comparison === undefined ? {} : { against: comparison.json }),
         })
-      : replayText(path, file, result, given, io) +
+      : replayText(path, file, result, flags, io) +
           (comparison?.text(io.width) ?? '') +
-          (written ?? ''),
+          (exportNote ?? ''),
   );
   return exitCodeByVerdict[result.verdict];
 }
 
 /** `replay --recorded`: prints the file without executing it, so the verdict for the current code is `unknown`. */
-function showRecorded(path: string, file: RunFile, given: ReplayArguments, io: Io): ExitCode {
-  const option = (['export', 'story', 'against'] as const).find((one) => given[one] !== undefined);
+function showRecorded(path: string, file: RunFile, flags: ReplayArguments, io: Io): ExitCode {
+  const option = (['export', 'story', 'against'] as const).find((one) => flags[one] !== undefined);
   if (option !== undefined)
     throw new UserError(`--${option} needs to execute the run; leave out --recorded`);
   if (failsChecksum(file))
     throw new UserError(`${sourceName(path)} was edited or damaged: its checksum does not match`);
   const verdict = recordedVerdictOf(file);
   io.out(
-    given.json === true
+    flags.json === true
       ? jsonDocument(recordedOnlyJson(file, verdict))
       : recordedOnlyText(file, verdict, io),
   );

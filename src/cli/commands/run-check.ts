@@ -11,21 +11,21 @@ import { checkIfSmall, checkInThread } from '../threads/check-thread.ts';
 /** Runs a small check in this thread, and a larger one in a worker thread. */
 export async function runCheck(
   request: CheckRequest,
-  named: NamedSystem,
+  subject: NamedSystem,
   json: boolean,
   io: Io,
 ): Promise<CheckResponse> {
   const line = statusLine(io, json);
-  const began = performance.now();
-  const seconds = (): number => (performance.now() - began) / 1000;
+  const startedAt = performance.now();
+  const seconds = (): number => (performance.now() - startedAt) / 1000;
   const show = (progress: Progress): void =>
     line.show(() => checkProgress(progress, seconds(), request));
   try {
     if (!io.hasThreads) return await checkInMainThread(request, show, io);
     // A check with `--save` must not be interrupted in order to move it to a thread.
-    const isStaged = request.isDefault === true && (await stagesOf(named)) !== undefined;
+    const isStaged = request.isDefault === true && (await stagesOf(subject)) !== undefined;
     const mayBeSmall = request.save === undefined && !isStaged;
-    const quickResult = mayBeSmall ? await checkIfSmall(request, named) : undefined;
+    const quickResult = mayBeSmall ? await checkIfSmall(request, subject) : undefined;
     if (quickResult !== undefined) return quickResult;
     const found = await checkInThread(request, {
       progress: show,
@@ -33,7 +33,7 @@ export async function runCheck(
       onInterrupt: (stop) => io.onInterrupt(stop),
     });
     if (!('memorySpentAt' in found)) return found;
-    const result = outOfMemoryResult(request, named, found.memorySpentAt);
+    const result = outOfMemoryResult(request, subject, found.memorySpentAt);
     return { result, seconds: Math.round(seconds() * 1000) / 1000, stop: 'memory' };
   } finally {
     line.end();
@@ -46,7 +46,7 @@ async function checkInMainThread(
   io: Io,
 ): Promise<CheckResponse> {
   let isStopped = false;
-  const ignore = io.onInterrupt(() => {
+  const unsubscribe = io.onInterrupt(() => {
     isStopped = true;
   });
   try {
@@ -55,7 +55,7 @@ async function checkInMainThread(
       return isStopped;
     });
   } finally {
-    ignore();
+    unsubscribe();
   }
 }
 

@@ -52,31 +52,36 @@ import { partsCommand } from './many-parts.ts';
 
 type SeededArguments = RunArguments & { readonly seed: number | string };
 
-export async function runCommand(typed: string, given: RunArguments, io: Io): Promise<ExitCode> {
-  const { seed } = given;
+export async function runCommand(
+  specifier: string,
+  flags: RunArguments,
+  io: Io,
+): Promise<ExitCode> {
+  const { seed } = flags;
   if (seed === undefined)
     throw new UserError('a run needs a seed, so that it can be repeated; try --seed 1');
-  const requests = (given.crash ?? []).map((one) => parseCrashRequest(one, given.for));
-  if (given.for !== undefined && requests.length === 0)
+  const requests = (flags.crash ?? []).map((one) => parseCrashRequest(one, flags.for));
+  if (flags.for !== undefined && requests.length === 0)
     throw new UserError(
-      `--for ${given.for} sets the downtime of a crashed node, but no node crashes; add --crash NODE@before:1:MESSAGE`,
+      `--for ${flags.for} sets the downtime of a crashed node, but no node crashes; add --crash NODE@before:1:MESSAGE`,
     );
-  validateRunsOptions(given, requests);
-  const named = await namedSystem(typed, io.cwd);
-  const system = requireMachines(named);
+  validateRunsOptions(flags, requests);
+  const subject = await namedSystem(specifier, io.cwd);
+  const system = requireMachines(subject);
   try {
-    if (given.runs !== undefined) {
+    if (flags.runs !== undefined) {
       const crashes = crashesOf(requests);
-      const { runs, parts } = given;
+      const { runs, parts } = flags;
       if (parts !== undefined)
-        return await partsCommand(named, system, { ...given, seed, runs, crashes, parts }, io);
-      return await manyCommand(named, system, { ...given, seed, runs, crashes }, io);
+        return await partsCommand(subject, system, { ...flags, seed, runs, crashes, parts }, io);
+      return await manyCommand(subject, system, { ...flags, seed, runs, crashes }, io);
     }
     const table = requests.find((request) => request.kind === 'table');
-    if (table !== undefined) return await crashTable(system, named, table, { ...given, seed }, io);
-    return await singleRun(system, named, requests, { ...given, seed }, io);
+    if (table !== undefined)
+      return await crashTable(system, subject, table, { ...flags, seed }, io);
+    return await singleRun(system, subject, requests, { ...flags, seed }, io);
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
 }
 
@@ -85,19 +90,19 @@ function crashesOf(requests: readonly CrashRequest[]): readonly CrashFault[] {
 }
 
 /** Rejects single-run options with --runs, and many-run options without it. */
-function validateRunsOptions(given: RunArguments, requests: readonly CrashRequest[]): void {
-  if (given.runs === undefined) {
+function validateRunsOptions(flags: RunArguments, requests: readonly CrashRequest[]): void {
+  if (flags.runs === undefined) {
     const option = (['workers', 'against', 'parts', 'shard'] as const).find(
-      (one) => given[one] !== undefined,
+      (one) => flags[one] !== undefined,
     );
     if (option === undefined) return;
     throw new UserError(`--${option} requires --runs, such as --runs 200`);
   }
-  validatePartsOptions(given);
-  const option = (['story', 'picture', 'export'] as const).find((one) => given[one] !== undefined);
+  validatePartsOptions(flags);
+  const option = (['story', 'picture', 'export'] as const).find((one) => flags[one] !== undefined);
   if (option !== undefined)
     throw new UserError(
-      `--${option} applies to a single run, but --runs is ${given.runs}; use the seed of one of the runs, such as --seed ${given.seed}/1`,
+      `--${option} applies to a single run, but --runs is ${flags.runs}; use the seed of one of the runs, such as --seed ${flags.seed}/1`,
     );
   if (requests.some(({ kind }) => kind === 'table'))
     throw new UserError(
@@ -132,24 +137,24 @@ function validatePartsOptions({ runs = 0, parts, shard, against, trace }: RunArg
 
 async function singleRun(
   system: AnySystem,
-  named: NamedSystem,
+  subject: NamedSystem,
   requests: readonly CrashRequest[],
-  given: SeededArguments,
+  flags: SeededArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { seed, trace, picture, json = false } = given;
+  const { seed, trace, picture, json = false } = flags;
   for (const file of [trace, picture]) if (file !== undefined) await assertWritable(file, io);
-  const asExport = given.export && traceExport(given.export, given);
+  const exportRequest = flags.export && traceExport(flags.export, flags);
   const crashes = crashesOf(requests);
-  const { settings, faults: planned } = await faultsOf(system, given, io);
-  const faults = [...planned, ...crashes];
-  rejectManagedCrash(named, system, runOptionsFromArguments(given), crashedNodes(faults));
-  const requested = await workloadArgument(given.workload, io);
-  const options = { seed, ...runOptionsFromArguments(given), ...requested };
-  const needsTrace = given.story === true || asExport !== undefined || picture !== undefined;
-  const { listener: own, unheard } = watchUnhandled(system, options);
-  const { listener, alertsOf } = withAlertCollector(own);
-  const done = withReportedVerdict(
+  const { settings, faults: plannedFaults } = await faultsOf(system, flags, io);
+  const faults = [...plannedFaults, ...crashes];
+  rejectManagedCrash(subject, system, runOptionsFromArguments(flags), crashedNodes(faults));
+  const requested = await workloadArgument(flags.workload, io);
+  const options = { seed, ...runOptionsFromArguments(flags), ...requested };
+  const needsTrace = flags.story === true || exportRequest !== undefined || picture !== undefined;
+  const { listener: unhandledListener, unheard } = watchUnhandled(system, options);
+  const { listener, alertsOf } = withAlertCollector(unhandledListener);
+  const result = withReportedVerdict(
     run(system, {
       ...settings,
       ...options,
@@ -159,48 +164,49 @@ async function singleRun(
       histograms: hdrHistograms(),
     }),
   );
-  assertCrashPointsReached(system, done, { ...settings, ...options }, faults);
+  assertCrashPointsReached(system, result, { ...settings, ...options }, faults);
   if (trace !== undefined) {
-    const file = runFileOf(done, named.module);
-    await writeRunFile(trace, { ...file, header: { ...file.header, system: named.typed } }, io);
+    const file = runFileOf(result, subject.module);
+    await writeRunFile(trace, { ...file, header: { ...file.header, system: subject.typed } }, io);
   }
-  const command = reproduceCommand(named, given, done.scenario, io);
-  if (picture !== undefined) await writeText(picture, runPicture(done, picture, command), io);
-  const written = asExport && (await writeExport(done, asExport, io));
-  if (asExport !== undefined && written === undefined) return exitCodeByVerdict[done.verdict];
-  const alerts = alertsOf(done);
+  const command = reproduceCommand(subject, flags, result.scenario, io);
+  if (picture !== undefined) await writeText(picture, runPicture(result, picture, command), io);
+  const exportNote = exportRequest && (await writeExport(result, exportRequest, io));
+  if (exportRequest !== undefined && exportNote === undefined)
+    return exitCodeByVerdict[result.verdict];
+  const alerts = alertsOf(result);
   const extra = { ...unhandledField(unheard()), ...(alerts && { alerts }) };
-  if (json) io.out(jsonDocument({ ...runJson(done, settings), ...extra }));
+  if (json) io.out(jsonDocument({ ...runJson(result, settings), ...extra }));
   else
     io.out(
       runText(
-        done,
+        result,
         {
           system,
           command,
           settings,
           trace,
           alerts,
-          told: given.story === true ? story(done, { width: io.width }) : undefined,
+          told: flags.story === true ? story(result, { width: io.width }) : undefined,
         },
         io,
       ) +
         unhandledWarning(unheard(), io.width) +
-        (written ?? ''),
+        (exportNote ?? ''),
     );
-  return exitCodeByVerdict[done.verdict];
+  return exitCodeByVerdict[result.verdict];
 }
 
 /** The requested fault schedule, plus the latencies that some fault presets generate. */
 async function faultsOf(
   system: AnySystem,
-  given: SeededArguments,
+  flags: SeededArguments,
   io: Io,
 ): Promise<{ readonly faults: Schedule; readonly settings?: PresetSettings }> {
-  const { seed } = given;
-  const faults = await faultsArgument(given.faults, io);
+  const { seed } = flags;
+  const faults = await faultsArgument(flags.faults, io);
   if (typeof faults !== 'string') return { faults: faults ?? [] };
-  const { instance } = situationOf(system, runOptionsFromArguments(given));
+  const { instance } = situationOf(system, runOptionsFromArguments(flags));
   const settings = presetSettings(instance, faults, seed);
   return {
     faults: presetSchedule(instance, faults, seed),
@@ -214,14 +220,14 @@ async function faultsOf(
  */
 function assertCrashPointsReached(
   system: AnySystem,
-  done: Run,
+  result: Run,
   options: { readonly seed: number | string },
   faults: Schedule,
 ): void {
-  const [missed] = done.unreached;
+  const [missed] = result.unreached;
   if (missed?.point === undefined) return;
   // A violation ends the run early, so the point could still have occurred.
-  if (done.properties.some(({ verdict }) => verdict === 'violated')) return;
+  if (result.properties.some(({ verdict }) => verdict === 'violated')) return;
   const { node, point } = missed;
   const requested = point.message ?? point.any ?? '';
   const isMissed = (fault: Fault): boolean => fault === missed;
@@ -230,9 +236,9 @@ function assertCrashPointsReached(
   const times = new Map<string, number>();
   for (const { message, nth } of crashPointsOf(trace, node)) times.set(message, nth);
   const points = [...times].map(([message, nth]) => `${nth > 1 ? `1..${nth}` : '1'}:${message}`);
-  const own = faults.some(isMissed) ? '' : ` (a fault of scenario ${done.scenario})`;
+  const scenarioNote = faults.some(isMissed) ? '' : ` (a fault of scenario ${result.scenario})`;
   throw new UserError(
-    `${describeCrash(missed)}${own} does not occur in this run; the crash points of ${node} (before or after) ` +
+    `${describeCrash(missed)}${scenarioNote} does not occur in this run; the crash points of ${node} (before or after) ` +
       `are ${points.join(', ') || 'none'}${times.has(requested) ? '' : `, and none is for ${requested}`}`,
   );
 }
@@ -245,40 +251,40 @@ function describeCrash({ node, point }: CrashFault): string {
 
 async function crashTable(
   system: AnySystem,
-  named: NamedSystem,
+  subject: NamedSystem,
   request: Extract<CrashRequest, { readonly kind: 'table' }>,
-  given: SeededArguments,
+  flags: SeededArguments,
   io: Io,
 ): Promise<ExitCode> {
   const unsupported = (['trace', 'picture', 'export', 'story', 'faults'] as const).find(
-    (one) => given[one] !== undefined,
+    (one) => flags[one] !== undefined,
   );
-  if (unsupported !== undefined || (given.crash ?? []).length > 1)
+  if (unsupported !== undefined || (flags.crash ?? []).length > 1)
     throw new UserError(
       `--crash ${request.node ?? 'all'} makes a table of many runs and cannot be combined with ${unsupported === undefined ? 'a second --crash' : `--${unsupported}`}; name a point, such as ${request.node ?? 'NODE'}@before:1:MESSAGE`,
     );
-  const { seed, json = false } = given;
-  const requested = await workloadArgument(given.workload, io);
-  const options = { seed, ...runOptionsFromArguments(given), ...requested };
-  rejectManagedCrash(named, system, options, [request.node]);
+  const { seed, json = false } = flags;
+  const requested = await workloadArgument(flags.workload, io);
+  const options = { seed, ...runOptionsFromArguments(flags), ...requested };
+  rejectManagedCrash(subject, system, options, [request.node]);
   const { listener, unheard } = watchUnhandled(system, options);
-  const undisturbed = run(system, { ...options, listener });
+  const baseline = run(system, { ...options, listener });
   const crashes = {
     ...options,
     node: request.node ?? 'all',
-    ...(given.for === undefined ? {} : { forMs: given.for }),
+    ...(flags.for === undefined ? {} : { forMs: flags.for }),
   };
   const { rows, of } = await rowsUntilInterrupt(system, crashes, json, io);
-  const command = reproduceCommand(named, given, undisturbed.scenario, io);
+  const command = reproduceCommand(subject, flags, baseline.scenario, io);
   const commandFor = (row: CrashRow): string => {
-    const { for: _, ...others } = given;
+    const { for: _, ...others } = flags;
     const crash = { crash: [formatCrashPoint(row)], ...(row.forMs !== null && { for: row.forMs }) };
-    return `${reproduceCommand(named, { ...others, ...crash }, undisturbed.scenario, io)} --story`;
+    return `${reproduceCommand(subject, { ...others, ...crash }, baseline.scenario, io)} --story`;
   };
   io.out(
     json
-      ? jsonDocument({ ...crashTableJson(undisturbed, rows, of), ...unhandledField(unheard()) })
-      : crashTableText(undisturbed, rows, { command, of, commandFor }, io) +
+      ? jsonDocument({ ...crashTableJson(baseline, rows, of), ...unhandledField(unheard()) })
+      : crashTableText(baseline, rows, { command, of, commandFor }, io) +
           unhandledWarning(unheard(), io.width),
   );
   if (rows.some(({ verdict }) => verdict === 'violated')) return 1;
@@ -299,8 +305,8 @@ async function rowsUntilInterrupt(
   let all = 0;
   let isStopped = false;
   const line = taskProgressLine(io, json);
-  const began = performance.now();
-  const ignore = io.onInterrupt(() => {
+  const startedAt = performance.now();
+  const unsubscribe = io.onInterrupt(() => {
     isStopped = true;
   });
   try {
@@ -309,16 +315,16 @@ async function rowsUntilInterrupt(
       all = of;
       // Each crash point has two rows.
       if (row.forMs === null) continue;
-      const shorter = of > slowTableRows ? ', fewer with a shorter --horizon' : '';
+      const horizonHint = of > slowTableRows ? ', fewer with a shorter --horizon' : '';
       // Most tables finish before progress is worth showing.
-      if (performance.now() - began > 1000)
-        line.show({ what: `${pluralize(of, 'run')}${shorter}`, done: rows.length, of });
+      if (performance.now() - startedAt > 1000)
+        line.show({ what: `${pluralize(of, 'run')}${horizonHint}`, done: rows.length, of });
       // Yields to the event loop, so that Ctrl-C is handled between two points.
       await new Promise((resume) => setImmediate(resume));
       if (isStopped) break;
     }
   } finally {
-    ignore();
+    unsubscribe();
     line.end();
   }
   return { rows, of: all };
@@ -327,11 +333,11 @@ async function rowsUntilInterrupt(
 /** The command that repeats the run. It names the scenario, even if the user did not. */
 function reproduceCommand(
   { typed }: NamedSystem,
-  given: SeededArguments,
+  flags: SeededArguments,
   scenario: string | undefined,
   io: Io,
 ): string {
-  const args = ['run', typed, '--seed', String(given.seed)];
-  args.push(...runOptionArguments({ ...given, scenario }));
+  const args = ['run', typed, '--seed', String(flags.seed)];
+  args.push(...runOptionArguments({ ...flags, scenario }));
   return `${io.calledAs} ${shellCommand(args)}`;
 }

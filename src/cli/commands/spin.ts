@@ -58,7 +58,7 @@ export async function spinVersion(): Promise<string> {
 export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<SpinOutcome> {
   const folder = await mkdtemp(join(tmpdir(), 'counterpoint-spin-'));
   const stop = new AbortController();
-  const ignore = limits.onInterrupt(() => stop.abort('it was interrupted'));
+  const unsubscribe = limits.onInterrupt(() => stop.abort('it was interrupted'));
   const timer =
     limits.seconds === undefined
       ? undefined
@@ -70,10 +70,15 @@ export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<
   try {
     await writeFile(join(folder, 'model.pml'), model.text);
     await compile('spin', ['-a', 'model.pml'], folder, signal);
-    const memory = Math.min(Math.floor((freemem() / 2 ** 20) * 0.8), megabytesFor(model));
-    const vector = Math.max(1024, 256 + 2 * model.stateBytes);
-    const optimized = model.distinct < minStatesToOptimize ? '-O0' : '-O2';
-    const flags = [optimized, ...compilerFlags, `-DMEMLIM=${memory}`, `-DVECTORSZ=${vector}`];
+    const memoryMb = Math.min(Math.floor((freemem() / 2 ** 20) * 0.8), megabytesFor(model));
+    const vectorSize = Math.max(1024, 256 + 2 * model.stateBytes);
+    const optimizationFlag = model.distinct < minStatesToOptimize ? '-O0' : '-O2';
+    const flags = [
+      optimizationFlag,
+      ...compilerFlags,
+      `-DMEMLIM=${memoryMb}`,
+      `-DVECTORSZ=${vectorSize}`,
+    ];
     await compile('gcc', [...flags, '-o', 'pan', 'pan.c'], folder, signal);
     const depth = Math.min(model.distinct + 100, maxDepth);
     const slots = Math.min(30, Math.max(16, Math.ceil(Math.log2(model.distinct * 2))));
@@ -88,7 +93,7 @@ export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<
     throw error;
   } finally {
     clearTimeout(timer);
-    ignore();
+    unsubscribe();
     await rm(folder, { recursive: true, force: true });
   }
 }
@@ -164,7 +169,7 @@ function execute(
   args: readonly string[],
   cwd: string,
   signal: AbortSignal,
-  heed: (line: string) => void,
+  onLine: (line: string) => void,
 ): Promise<{ readonly code: number | null; readonly errors: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -175,7 +180,7 @@ function execute(
     signal.addEventListener('abort', kill);
     if (signal.aborted) kill();
     let errors = '';
-    createInterface({ input: child.stdout }).on('line', heed);
+    createInterface({ input: child.stdout }).on('line', onLine);
     child.stderr.on('data', (chunk: Buffer) => {
       errors += chunk.toString('utf8');
     });
@@ -189,12 +194,12 @@ function execute(
 
 async function versionOf(command: string, option: string): Promise<string | undefined> {
   let text = '';
-  const heed = (line: string): void => {
+  const onLine = (line: string): void => {
     text += `${line}\n`;
   };
-  const never = new AbortController().signal;
+  const neverAborted = new AbortController().signal;
   try {
-    const { code } = await execute(command, [option], tmpdir(), never, heed);
+    const { code } = await execute(command, [option], tmpdir(), neverAborted, onLine);
     return code === 0 ? text : undefined;
   } catch {
     return undefined;

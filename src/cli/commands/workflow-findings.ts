@@ -4,12 +4,12 @@ import { sarifLog } from '../../findings/sarif.ts';
 import { UserError } from '../../index.ts';
 import { release } from '../../model/release.ts';
 import {
-  drawnFinding,
+  findingToDraw,
   reportOf,
   type Workflow,
   type WorkflowReport,
 } from '../../studies/workflows/workflow-reports.ts';
-import { type WorkflowResults, worstFirst } from '../../studies/workflows/workflow-summary.ts';
+import { sortWorstFirst, type WorkflowResults } from '../../studies/workflows/workflow-summary.ts';
 import { longestTime, type WorkflowAnswer, type WorkflowQuestion } from '../../workflows/index.ts';
 import { workflowRules } from '../../workflows/rules/rules.ts';
 import { graphOf, taskNodes } from '../../workflows/semantics/graph.ts';
@@ -26,27 +26,32 @@ import { progressBar, statusLine } from '../output/progress.ts';
 import { findingsText, folderText } from '../output/workflow-output.ts';
 
 export async function findingsCommand(
-  typed: readonly string[],
-  given: WorkflowArguments,
+  specifiers: readonly string[],
+  flags: WorkflowArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { out, sarif, picture, json = false } = given;
-  const config = await readConfig(given.config, Object.keys(workflowRules), io.cwd);
-  const failOn = given.failOn ?? config.failOn ?? 'error';
-  const { workflows, refused, skipped, isSingle } = await workflowSources(typed, config, io, given);
-  const only = isSingle && out === undefined ? workflows[0] : undefined;
-  const option = (['undo', 'picture'] as const).find((one) => given[one] !== undefined);
-  if (only === undefined && option !== undefined)
+  const { out, sarif, picture, json = false } = flags;
+  const config = await readConfig(flags.config, Object.keys(workflowRules), io.cwd);
+  const failOn = flags.failOn ?? config.failOn ?? 'error';
+  const { workflows, refused, skipped, isSingle } = await workflowSources(
+    specifiers,
+    config,
+    io,
+    flags,
+  );
+  const singleWorkflow = isSingle && out === undefined ? workflows[0] : undefined;
+  const option = (['undo', 'picture'] as const).find((one) => flags[one] !== undefined);
+  if (singleWorkflow === undefined && option !== undefined)
     throw new UserError(
       `--${option} is for one workflow${out === undefined ? '' : ', and not for a page'}; leave it out${workflows.length > 1 ? `, or name one, such as ${workflows[0]?.file}` : ''}`,
     );
   for (const path of [out, sarif, picture]) if (path !== undefined) await assertWritable(path, io);
-  const command = commandOf(typed, given, io);
-  const longest = only?.definition && longestTime(only.definition);
+  const command = commandOf(specifiers, flags, io);
+  const longest = singleWorkflow?.definition && longestTime(singleWorkflow.definition);
   const printed = (reports: readonly WorkflowReport[], remarks: readonly string[]): string => {
-    const results = { reports: worstFirst(reports), refused, skipped };
+    const results = { reports: sortWorstFirst(reports), refused, skipped };
     const [report] = reports;
-    if (only === undefined || report === undefined)
+    if (singleWorkflow === undefined || report === undefined)
       return json
         ? jsonDocument({
             workflows: results.reports,
@@ -56,7 +61,8 @@ export async function findingsCommand(
             ...(out !== undefined && { page: out }),
           })
         : folderText(results, { command, failOn, remarks }, io);
-    const statesCompensations = only.definition === undefined && !isCompositionFile(only.file);
+    const statesCompensations =
+      singleWorkflow.definition === undefined && !isCompositionFile(singleWorkflow.file);
     if (!json)
       return findingsText(
         report,
@@ -74,20 +80,25 @@ export async function findingsCommand(
       ...(longest && { longest: { ...longest, seconds } }),
     });
   };
-  const reports = analyseWorkflows(workflows, config, given, io, (soFar) =>
-    io.soFar?.(printed(soFar, ['Interrupted: these are the findings so far.'])),
+  const reports = analyseWorkflows(workflows, config, flags, io, (partial) =>
+    io.soFar?.(printed(partial, ['Interrupted: these are the findings so far.'])),
   );
-  const results = { reports: worstFirst(reports), refused, skipped };
-  const remarks = only === undefined ? [...unusedEntries(config, workflows, reports)] : [];
+  const results = { reports: sortWorstFirst(reports), refused, skipped };
+  const remarks =
+    singleWorkflow === undefined ? [...unusedEntries(config, workflows, reports)] : [];
   for (const { finish } of workflows) remarks.push(...((await finish?.()) ?? []));
-  if (only !== undefined && picture !== undefined) {
-    await writeText(picture, await only.draw(drawnFinding(reports[0] as WorkflowReport)), io);
+  if (singleWorkflow !== undefined && picture !== undefined) {
+    await writeText(
+      picture,
+      await singleWorkflow.draw(findingToDraw(reports[0] as WorkflowReport)),
+      io,
+    );
     remarks.push(`The picture: ${picture}`);
   }
   if (out !== undefined) {
     const pictures = new Map<string, string>();
     for (const [index, report] of reports.entries()) {
-      const finding = drawnFinding(report);
+      const finding = findingToDraw(report);
       if (finding !== undefined && report.gaps === undefined)
         pictures.set(report.file, await (workflows[index] as Workflow).draw(finding));
     }
@@ -111,28 +122,29 @@ function exitOf({ reports, refused }: WorkflowResults, failOn: FailOn): ExitCode
 }
 
 /** How often the partial result for Ctrl-C is refreshed. */
-const soFarEveryMs = 200;
+const partialIntervalMs = 200;
 
-/** Analyses each workflow. `keep` receives the reports so far, in which unfinished workflows count as incomplete. */
+/** Analyses each workflow. `onPartial` receives the reports so far, in which unfinished workflows count as incomplete. */
 function analyseWorkflows(
   workflows: readonly Workflow[],
   config: Config,
-  given: WorkflowArguments,
+  flags: WorkflowArguments,
   io: Io,
-  keep: (soFar: readonly WorkflowReport[]) => void,
+  onPartial: (partial: readonly WorkflowReport[]) => void,
 ): readonly WorkflowReport[] {
   const reports: WorkflowReport[] = [];
-  const line = statusLine(io, given.json === true);
-  const report = (workflow: Workflow, answer: WorkflowAnswer) =>
-    reportOf(workflow, answer, config, config.relativePath(workflow.file));
-  let keptAt = Number.NEGATIVE_INFINITY;
+  const line = statusLine(io, flags.json === true);
+  const report = (workflow: Workflow, result: WorkflowAnswer) =>
+    reportOf(workflow, result, config, config.relativePath(workflow.file));
+  let reportedAt = Number.NEGATIVE_INFINITY;
   try {
     for (const [index, workflow] of workflows.entries()) {
       const onProgress: WorkflowQuestion['onProgress'] = ({ states, findings }) => {
-        const share = workflows.length > 1 ? `${progressBar(index / workflows.length)} ` : '';
-        line.show(() => `${share}${formatCount(states)} states: ${workflow.file}`);
-        if (io.soFar === undefined || performance.now() - keptAt < soFarEveryMs) return;
-        const nothing = {
+        const progressPrefix =
+          workflows.length > 1 ? `${progressBar(index / workflows.length)} ` : '';
+        line.show(() => `${progressPrefix}${formatCount(states)} states: ${workflow.file}`);
+        if (io.soFar === undefined || performance.now() - reportedAt < partialIntervalMs) return;
+        const emptyResult = {
           findings: [],
           undoing: new Map(),
           distinct: 0,
@@ -140,19 +152,23 @@ function analyseWorkflows(
           checked: [],
           notChecked: [],
         };
-        const later = workflows.slice(index + 1).map((one) => report(one, nothing));
-        keep([...reports, report(workflow, { ...nothing, findings, distinct: states }), ...later]);
-        keptAt = performance.now();
+        const pendingReports = workflows.slice(index + 1).map((one) => report(one, emptyResult));
+        onPartial([
+          ...reports,
+          report(workflow, { ...emptyResult, findings, distinct: states }),
+          ...pendingReports,
+        ]);
+        reportedAt = performance.now();
       };
       onProgress({ states: 0, findings: [] });
       reports.push(
-        report(workflow, workflow.analyse({ ...optionsFor(workflow, config, given), onProgress })),
+        report(workflow, workflow.analyse({ ...optionsFor(workflow, config, flags), onProgress })),
       );
     }
   } finally {
     line.end();
   }
-  keep(reports);
+  onPartial(reports);
   return reports;
 }
 

@@ -29,26 +29,28 @@ import { findingsCommand } from './workflow-findings.ts';
 
 export async function workflowCommand(
   files: readonly string[],
-  given: WorkflowArguments,
+  flags: WorkflowArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { out } = given;
+  const { out } = flags;
   const [file = '-'] = files;
-  if (given.case !== undefined && given.mocks === undefined)
-    throw new UserError(`--case ${given.case} is a test case of --mocks FILE; add that`);
-  const ofCode = (['samples', 'initSamples', 'from', 'test'] as const).find((one) => given[one]);
+  if (flags.case !== undefined && flags.mocks === undefined)
+    throw new UserError(`--case ${flags.case} is a test case of --mocks FILE; add that`);
+  const codeOption = (['samples', 'initSamples', 'from', 'test'] as const).find(
+    (one) => flags[one],
+  );
   if (
-    ofCode !== undefined &&
+    codeOption !== undefined &&
     (files.length > 1 || !(await isUserCode(file, io.cwd, 'composition')))
   )
     throw new UserError(
-      `${flagOf(ofCode)} is for one machine or function in a module, such as checkout.ts#machine`,
+      `${flagOf(codeOption)} is for one machine or function in a module, such as checkout.ts#machine`,
     );
   const isPage = out !== undefined && /\.html?$/i.test(out);
   const option = (['input', 'mocks', 'seed', 'out'] as const).find(
-    (one) => given[one] !== undefined && !(one === 'out' && isPage),
+    (one) => flags[one] !== undefined && !(one === 'out' && isPage),
   );
-  if (option === undefined) return findingsCommand(files, given, io);
+  if (option === undefined) return findingsCommand(files, flags, io);
   if (files.length > 1 || isPage || (file !== '-' && (await isFolder(file, io.cwd))))
     throw new UserError(
       option === 'out'
@@ -71,10 +73,10 @@ export async function workflowCommand(
     throw new UserError(
       `--${option} is for Amazon States Language; a file in the Open Workflow format is checked without it, since its expressions are not evaluated`,
     );
-  if (out !== undefined) return writeDefinition(definition, file, out, given, io);
+  if (out !== undefined) return writeDefinition(definition, file, out, flags, io);
   if (option === 'seed')
-    return findingsCommand(files, given, { ...io, readInput: async () => text });
-  return executeDefinition(definition, file, given, io);
+    return findingsCommand(files, flags, { ...io, readInput: async () => text });
+  return executeDefinition(definition, file, flags, io);
 }
 
 const flagOf = (option: string): string =>
@@ -85,13 +87,13 @@ async function writeDefinition(
   definition: MachineDefinition,
   file: string,
   out: string,
-  given: WorkflowArguments,
+  flags: WorkflowArguments,
   io: Io,
 ): Promise<ExitCode> {
   const format = /\.ya?ml$/i.test(out) ? 'yaml' : /\.json$/i.test(out) ? 'json' : undefined;
   if (format === undefined)
     throw new UserError(`--out ${out} must end in .json, .yaml, or .html for a page of findings`);
-  const option = Object.keys(given).find((one) => one !== 'out');
+  const option = Object.keys(flags).find((one) => one !== 'out');
   if (option !== undefined)
     throw new UserError(`--out ${out} only writes the definition; leave out ${flagOf(option)}`);
   await assertWritable(out, io);
@@ -103,11 +105,11 @@ async function writeDefinition(
 async function executeDefinition(
   definition: MachineDefinition,
   file: string,
-  given: WorkflowArguments,
+  flags: WorkflowArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { input, mocks, case: name, seed = 1, undo = {}, picture, json = false } = given;
-  const option = (['sarif', 'failOn', 'config'] as const).find((one) => given[one] !== undefined);
+  const { input, mocks, case: name, seed = 1, undo = {}, picture, json = false } = flags;
+  const option = (['sarif', 'failOn', 'config'] as const).find((one) => flags[one] !== undefined);
   if (option !== undefined)
     throw new UserError(
       `${flagOf(option)} is for findings, and an execution has none; leave it out`,
@@ -122,13 +124,13 @@ async function executeDefinition(
     ...(input !== undefined && { input: await data(input) }),
   });
   if (picture !== undefined) {
-    const entered = result.events.flatMap(({ type, stateName }) =>
+    const enteredStates = result.events.flatMap(({ type, stateName }) =>
       type.endsWith('StateEntered') && stateName !== undefined ? [stateName] : [],
     );
     const { statechart } = await import('../../reports/diagrams/statechart.ts');
-    await writeText(picture, await statechart(workflowChart(definition, file, entered)), io);
+    await writeText(picture, await statechart(workflowChart(definition, file, enteredStates)), io);
   }
-  io.out(json ? jsonDocument(result) : executionText(result, commandOf([file], given, io), io));
+  io.out(json ? jsonDocument(result) : executionText(result, commandOf([file], flags, io), io));
   if (picture !== undefined && !json) io.out(wrapText(`The picture: ${picture}`, io.width));
   return result.status === 'SUCCEEDED' ? 0 : 1;
 }

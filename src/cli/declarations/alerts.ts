@@ -68,10 +68,10 @@ export function declareAlerts({ add, io, finishLong }: Declarations): void {
     )
     .option('--confirm <tool>', 'promtool: compare with Prometheus, if promtool is installed')
     .addOption(jsonOption)
-    .action((files: readonly string[], given: AlertArguments) =>
+    .action((files: readonly string[], flags: AlertArguments) =>
       finishLong(async () => {
         const { alertsCommand } = await import('../commands/alerts.ts');
-        return alertsCommand(files, given, io);
+        return alertsCommand(files, flags, io);
       }),
     );
 }

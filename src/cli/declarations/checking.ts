@@ -92,9 +92,9 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option('--story', 'print the full trace of the counterexample')
     .addOption(jsonOption)
-    .action((system: string, given: CheckArguments) =>
+    .action((system: string, flags: CheckArguments) =>
       finish(
-        import('../commands/check.ts').then((loaded) => loaded.checkCommand(system, given, io)),
+        import('../commands/check.ts').then((loaded) => loaded.checkCommand(system, flags, io)),
       ),
     );
 
@@ -113,12 +113,12 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option('--port <n>', 'default: any free port')
     .option('--out <file>', 'write the whole explorer as one HTML file, which needs no server')
-    .action((system: string, other: string | undefined, given: ExploreArguments) =>
+    .action((system: string, other: string | undefined, flags: ExploreArguments) =>
       finish(
         import('../commands/explore.ts').then((loaded) =>
           loaded.exploreCommand(
             system,
-            { ...given, ...(other === undefined ? {} : { other }) },
+            { ...flags, ...(other === undefined ? {} : { other }) },
             io,
           ),
         ),
@@ -132,9 +132,9 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .option('--against <file>', 'another run of the system: print where the two diverge')
     .option('--recorded', 'print the recorded decisions and verdict without loading the system')
     .addOption(jsonOption)
-    .action((file: string, given: ReplayArguments) =>
+    .action((file: string, flags: ReplayArguments) =>
       finish(
-        import('../commands/replay.ts').then((loaded) => loaded.replayCommand(file, given, io)),
+        import('../commands/replay.ts').then((loaded) => loaded.replayCommand(file, flags, io)),
       ),
     );
 
@@ -155,9 +155,9 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       positiveIntegerParser('--max-steps', 'steps'),
     )
     .addOption(jsonOption)
-    .action((file: string, given: HistoryArguments) =>
+    .action((file: string, flags: HistoryArguments) =>
       finish(
-        import('../commands/history.ts').then((loaded) => loaded.historyCommand(file, given, io)),
+        import('../commands/history.ts').then((loaded) => loaded.historyCommand(file, flags, io)),
       ),
     );
 }

@@ -7,8 +7,8 @@ import { type Declarations, jsonOption } from './shared.ts';
 export function declareGettingStarted({ add, io, finish }: Declarations): void {
   add('demo', '[options]')
     .option('--out <file.html>', 'the output file for the page', 'counterpoint-demo.html')
-    .action((given: DemoArguments) =>
-      finish(import('../commands/demo.ts').then((loaded) => loaded.demoCommand(given, io))),
+    .action((flags: DemoArguments) =>
+      finish(import('../commands/demo.ts').then((loaded) => loaded.demoCommand(flags, io))),
     );
 
   add('init', '[NAME]')
@@ -32,7 +32,7 @@ export function declareGettingStarted({ add, io, finish }: Declarations): void {
       parsePicturePath,
     )
     .addOption(jsonOption)
-    .action((system: string | undefined, given: ListArguments) =>
-      finish(import('../commands/list.ts').then((loaded) => loaded.listCommand(system, given, io))),
+    .action((system: string | undefined, flags: ListArguments) =>
+      finish(import('../commands/list.ts').then((loaded) => loaded.listCommand(system, flags, io))),
     );
 }

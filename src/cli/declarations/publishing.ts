@@ -19,18 +19,18 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
       ).argParser(collectPairs('--set')),
     )
     .addOption(jsonOption)
-    .action((systems: readonly string[], given: ComparePageArguments) =>
+    .action((systems: readonly string[], flags: ComparePageArguments) =>
       finishLong(async () => {
         const { compareCommand } = await import('../commands/compare.ts');
-        return compareCommand(systems, given, io);
+        return compareCommand(systems, flags, io);
       }),
     );
 
   add('site', '[options]')
     .option('--out <folder>', 'the output folder for the site', 'site')
     .option('--report <folder>', 'include the report that `compare` wrote there')
-    .action((given: SiteArguments) =>
-      finish(import('../commands/site.ts').then((loaded) => loaded.siteCommand(given, io))),
+    .action((flags: SiteArguments) =>
+      finish(import('../commands/site.ts').then((loaded) => loaded.siteCommand(flags, io))),
     );
 
   add('lab', 'LAB [FILE|DIR ...] [options]')
@@ -44,9 +44,9 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
       parsePositiveNumber('--timeout', 'seconds'),
     )
     .addOption(jsonOption)
-    .action((lab: string, files: readonly string[], given: LabArguments) =>
+    .action((lab: string, files: readonly string[], flags: LabArguments) =>
       finish(
-        import('../commands/lab.ts').then((loaded) => loaded.labCommand(lab, files, given, io)),
+        import('../commands/lab.ts').then((loaded) => loaded.labCommand(lab, files, flags, io)),
       ),
     );
 }

@@ -57,7 +57,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .option(
       '--crash <point>',
       'a crash point (see below); NODE or all makes a table of all crash points',
-      (typed: string, before: readonly string[] = []) => [...before, typed],
+      (text: string, before: readonly string[] = []) => [...before, text],
     )
     .option(
       '--for <ms>',
@@ -78,16 +78,16 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .addOption(traceExportOption)
     .option('--story', 'print the run as a readable trace')
     .addOption(jsonOption)
-    .action((system: string, given: RunArguments) =>
-      finish(import('../commands/run.ts').then((loaded) => loaded.runCommand(system, given, io))),
+    .action((system: string, flags: RunArguments) =>
+      finish(import('../commands/run.ts').then((loaded) => loaded.runCommand(system, flags, io))),
     );
 
   add('merge', 'DIR [--json]')
     .argument('<dir>', 'the folder that was given to `run --parts`')
     .addOption(jsonOption)
-    .action((folder: string, given: MergeArguments) =>
+    .action((folder: string, flags: MergeArguments) =>
       finish(
-        import('../commands/merge.ts').then((loaded) => loaded.mergeCommand(folder, given, io)),
+        import('../commands/merge.ts').then((loaded) => loaded.mergeCommand(folder, flags, io)),
       ),
     );
 
@@ -111,7 +111,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     )
     .option('--out <dir>', 'folder for run files of violations; default violations')
     .addOption(jsonOption)
-    .action((system: string, given: FuzzArguments) =>
-      finish(import('../commands/fuzz.ts').then((loaded) => loaded.fuzzCommand(system, given, io))),
+    .action((system: string, flags: FuzzArguments) =>
+      finish(import('../commands/fuzz.ts').then((loaded) => loaded.fuzzCommand(system, flags, io))),
     );
 }

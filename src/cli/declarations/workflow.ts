@@ -55,10 +55,10 @@ export function declareWorkflow({ add, io, finishLong }: Declarations): void {
       positiveIntegerParser('--max-states', 'states'),
     )
     .addOption(jsonOption)
-    .action((files: readonly string[], given: WorkflowArguments) =>
+    .action((files: readonly string[], flags: WorkflowArguments) =>
       finishLong(async () => {
         const { workflowCommand } = await import('../commands/workflow.ts');
-        return workflowCommand(files, given, io);
+        return workflowCommand(files, flags, io);
       }),
     );
 }

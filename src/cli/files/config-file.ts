@@ -54,11 +54,11 @@ export interface Config
 
 /** Reads the given file, or else the nearest one in the working folder or above it, within the repository. */
 export async function readConfig(
-  given: string | undefined,
+  explicitPath: string | undefined,
   rules: readonly string[],
   cwd: string,
 ): Promise<Config> {
-  const file = given ?? (await nearestConfig(cwd));
+  const file = explicitPath ?? (await nearestConfig(cwd));
   const folder = file === undefined ? cwd : dirname(resolve(cwd, file));
   const relativePath = (path: string): string =>
     relative(folder, resolve(cwd, path)).split(sep).join('/');
@@ -67,19 +67,21 @@ export async function readConfig(
   const value = parseJson(await readText(file, { cwd }), file);
   if (!isRecord(value))
     throw new UserError(`${file} must hold an object, such as {"failOn": "warning"}`);
-  const known = Object.keys(schema.entries);
-  const unknown = Object.keys(value).find((key) => !known.includes(key));
-  if (unknown !== undefined)
-    throw new UserError(`${file} has the unknown field "${unknown}"${suggestion(unknown, known)}`);
+  const knownKeys = Object.keys(schema.entries);
+  const unknownKey = Object.keys(value).find((key) => !knownKeys.includes(key));
+  if (unknownKey !== undefined)
+    throw new UserError(
+      `${file} has the unknown field "${unknownKey}"${suggestion(unknownKey, knownKeys)}`,
+    );
   const { compensations = {}, ...others } = parseWithSchema(schema, value, file);
   // valibot's record schema would drop a task named `constructor`.
   const pairs = Object.entries(compensations).map(
-    ([task, undo]) =>
+    ([task, compensation]) =>
       [
         task,
         parseWithSchema(
           v.array(nameSchema),
-          Array.isArray(undo) ? undo : [undo],
+          Array.isArray(compensation) ? compensation : [compensation],
           `${file}: compensations.${task}`,
         ),
       ] as const,

@@ -22,9 +22,9 @@ export { parseRunFile, readRunFile, writeRunFile } from './run-file.ts';
 export { assertWritable, writeText } from './writing.ts';
 
 /** Reads and validates a fault file. Throws a {@link UserError} that names the fault and the field. */
-export async function readSchedule(path: string, place: Place = {}): Promise<Schedule> {
+export async function readSchedule(path: string, context: Place = {}): Promise<Schedule> {
   const source = sourceName(path);
-  const value = parseJson(await readText(path, place), source);
+  const value = parseJson(await readText(path, context), source);
   if (!Array.isArray(value) && !(isRecord(value) && 'faults' in value))
     throw new UserError(
       isRecord(value) && 'fault' in value
@@ -40,9 +40,9 @@ export async function readSchedule(path: string, place: Place = {}): Promise<Sch
 export type WorkloadFile = { readonly operations: Workload } | { readonly workload: Loops };
 
 /** Reads and validates a workload file. Throws a {@link UserError} that names the entry and the field. */
-export async function readWorkload(path: string, place: Place = {}): Promise<WorkloadFile> {
+export async function readWorkload(path: string, context: Place = {}): Promise<WorkloadFile> {
   const source = sourceName(path);
-  const value = parseJson(await readText(path, place), source);
+  const value = parseJson(await readText(path, context), source);
   const singleKind = ['loop', 'operation'].find((one) => isRecord(value) && one in value);
   if (singleKind !== undefined)
     throw new UserError(`${source} is a single ${singleKind}, not a list; wrap it in [ and ]`);
@@ -63,8 +63,11 @@ export async function readWorkload(path: string, place: Place = {}): Promise<Wor
 
 /** Extracts the list from a `{ version, [key] }` wrapper object, and validates the version. */
 function unwrapVersionedList(value: unknown, key: string, source: string): unknown {
-  const form = objectSchema<Record<string, unknown>>({ version: anySchema, [key]: anySchema }, {});
-  validateSchema(form, value, source);
+  const wrapperSchema = objectSchema<Record<string, unknown>>(
+    { version: anySchema, [key]: anySchema },
+    {},
+  );
+  validateSchema(wrapperSchema, value, source);
   const { version, [key]: list } = value as Readonly<Record<string, unknown>>;
   if (version !== 1)
     throw new UserError(

@@ -5,10 +5,10 @@ import { UserError } from '../../index.ts';
 import { exists, type Place } from './reading.ts';
 
 /** The matching files in alphabetical order. A path that exists or has no wildcards is returned as it is. */
-export async function expandGlob(pattern: string, place: Place): Promise<readonly string[]> {
-  if (!/[*?[]/.test(pattern) || (await exists(pattern, place))) return [pattern];
+export async function expandGlob(pattern: string, context: Place): Promise<readonly string[]> {
+  if (!/[*?[]/.test(pattern) || (await exists(pattern, context))) return [pattern];
   const paths = await glob(pattern, {
-    cwd: place.cwd ?? '.',
+    cwd: context.cwd ?? '.',
     absolute: isAbsolute(pattern),
     expandDirectories: false,
   });

@@ -5,37 +5,38 @@ import { describeSyntaxError } from '../../model/data/json-syntax.ts';
 
 /**
  * Throws a {@link UserError} with the position if the text is invalid JSON, or if `JSON.parse` would lose data: a
- * duplicate key, or an integer that JavaScript cannot represent exactly. `what` names the text in messages.
+ * duplicate key, or an integer that JavaScript cannot represent exactly. `source` names the text in messages.
  */
-export function parseJson(text: string, what: string): unknown {
-  return parseStrictly(text, what, (line, column) => `line ${line}, column ${column}`);
+export function parseJson(text: string, source: string): unknown {
+  return parseStrictly(text, source, (line, column) => `line ${line}, column ${column}`);
 }
 
-/** Parses one line of a file in the same way. `what` names the line in messages. */
-export function parseJsonLine(text: string, what: string): unknown {
-  return parseStrictly(text, what, (_, column) => `column ${column}`);
+/** Parses one line of a file in the same way. `source` names the line in messages. */
+export function parseJsonLine(text: string, source: string): unknown {
+  return parseStrictly(text, source, (_, column) => `column ${column}`);
 }
 
 /** The maximum nesting depth, as in histories. Later processing is recursive. */
 const maxDepth = 500;
 
 function parseStrictly(
-  given: string,
-  what: string,
-  place: (line: number, column: number) => string,
+  rawText: string,
+  source: string,
+  formatPosition: (line: number, column: number) => string,
 ): unknown {
   // Text from the caller may still begin with a byte-order mark.
-  const text = given.replace(/^\uFEFF/, '');
-  const refuse = (line: number, character: number, reason: string): never => {
-    throw new UserError(`${what}, ${place(line + 1, character + 1)}: ${reason}`);
+  const text = rawText.replace(/^\uFEFF/, '');
+  const reject = (line: number, character: number, reason: string): never => {
+    throw new UserError(`${source}, ${formatPosition(line + 1, character + 1)}: ${reason}`);
   };
-  const open: Set<string>[] = [];
+  const keyStack: Set<string>[] = [];
   const enter = (line: number, character: number): void => {
-    open.push(new Set());
-    if (open.length > maxDepth) refuse(line, character, `it is nested more than ${maxDepth} deep`);
+    keyStack.push(new Set());
+    if (keyStack.length > maxDepth)
+      reject(line, character, `it is nested more than ${maxDepth} deep`);
   };
   const leave = (): void => {
-    open.pop();
+    keyStack.pop();
   };
   const visitor: JSONVisitor = {
     onObjectBegin: (_offset, _length, line, character) => enter(line, character),
@@ -43,9 +44,9 @@ function parseStrictly(
     onArrayBegin: (_offset, _length, line, character) => enter(line, character),
     onArrayEnd: leave,
     onObjectProperty(key, _offset, _length, line, character) {
-      const keys = open.at(-1);
+      const keys = keyStack.at(-1);
       if (keys?.has(key) === true)
-        refuse(line, character, `the key ${JSON.stringify(key)} is given twice; keep one of them`);
+        reject(line, character, `the key ${JSON.stringify(key)} is given twice; keep one of them`);
       keys?.add(key);
     },
     onLiteralValue(value: unknown, offset, length, line, character) {
@@ -54,7 +55,7 @@ function parseStrictly(
       if (typeof value !== 'number' || length < 16) return;
       const digits = text.slice(offset, offset + length);
       if (/^-?\d+$/.test(digits) && String(value) !== digits && value < 1e21)
-        refuse(
+        reject(
           line,
           character,
           `${digits} would be read as ${value}; write it as a string, in quotes`,
@@ -63,7 +64,7 @@ function parseStrictly(
     onError(code, offset, length, line, character) {
       const reason = describeSyntaxError(code, text, offset, length);
       throw new UserError(
-        `${what} is not valid JSON at ${place(line + 1, character + 1)}: ${reason}`,
+        `${source} is not valid JSON at ${formatPosition(line + 1, character + 1)}: ${reason}`,
       );
     },
   };

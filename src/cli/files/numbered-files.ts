@@ -7,16 +7,16 @@ import { runFileText } from './run-file.ts';
 import { writeText } from './writing.ts';
 
 /** Throws a {@link UserError} if no file can be written into the folder, which need not exist yet. */
-export async function assertFolder(folder: string, place: Place): Promise<void> {
-  let absolute = resolve(place.cwd ?? '.', folder);
-  while (!(await exists(absolute, place)) && dirname(absolute) !== absolute)
+export async function assertFolder(folder: string, context: Place): Promise<void> {
+  let absolute = resolve(context.cwd ?? '.', folder);
+  while (!(await exists(absolute, context)) && dirname(absolute) !== absolute)
     absolute = dirname(absolute);
-  const refuse = (reason: string): never => {
+  const reject = (reason: string): never => {
     throw new UserError(`${folder} cannot be created as a folder: ${reason}`);
   };
   if (!(await stat(absolute)).isDirectory())
-    refuse(`${relative(place.cwd ?? '.', absolute)} is a file`);
-  await access(absolute, constants.W_OK).catch((error: unknown) => refuse(fileReason(error)));
+    reject(`${relative(context.cwd ?? '.', absolute)} is a file`);
+  await access(absolute, constants.W_OK).catch((error: unknown) => reject(fileReason(error)));
 }
 
 /** Writes NAME-1.jsonl, or uses the next free number, and returns the path. */
@@ -24,9 +24,9 @@ export async function writeNewRunFile(
   folder: string,
   name: string,
   file: RunFile,
-  place: Place,
+  context: Place,
 ): Promise<string> {
-  const { cwd = '.' } = place;
+  const { cwd = '.' } = context;
   await mkdir(resolve(cwd, folder), { recursive: true }).catch((error: unknown) => {
     throw new UserError(`${folder} cannot be created as a folder: ${fileReason(error)}`);
   });
@@ -36,7 +36,7 @@ export async function writeNewRunFile(
     const before = await readFile(resolve(cwd, path), 'utf8').catch((error: unknown) =>
       isMissing(error) ? undefined : '',
     );
-    if (before === undefined) await writeText(path, text, place);
+    if (before === undefined) await writeText(path, text, context);
     // An existing file with identical content, as the same seed produces, is reused.
     if (before === undefined || before === text) return path;
   }

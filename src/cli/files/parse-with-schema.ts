@@ -7,15 +7,15 @@ import { previewValue } from '../../model/data/schemas.ts';
 export function parseWithSchema<T extends v.GenericSchema>(
   schema: T,
   value: unknown,
-  what: string,
+  subject: string,
 ): v.InferOutput<T> {
   const result = v.safeParse(schema, value);
   if (result.success) return result.output;
-  throw new UserError(describeIssue(result.issues[0], what));
+  throw new UserError(describeIssue(result.issues[0], subject));
 }
 
 /** The error message for one issue: field, value, valid values. */
-function describeIssue(issue: v.BaseIssue<unknown>, what: string): string {
+function describeIssue(issue: v.BaseIssue<unknown>, subject: string): string {
   const path = issue.path?.map(({ key }) => key) ?? [];
   const field = path.reduce<string>(
     (text, key) =>
@@ -24,15 +24,17 @@ function describeIssue(issue: v.BaseIssue<unknown>, what: string): string {
         : `${text}${text === '' ? '' : '.'}${String(key)}`,
     '',
   );
-  const location = field === '' ? what : `${what}: ${field}`;
+  const location = field === '' ? subject : `${subject}: ${field}`;
   if (issue.expected === 'never') return `${location} is not a known field; remove it`;
   if (issue.received === 'undefined' && path.length > 0) return `${location} is missing`;
   const choices = issue.expected?.match(/"[^"]*"/g)?.map((word) => word.slice(1, -1)) ?? [];
   if (choices.length > 1 && typeof issue.input === 'string')
     return `${location} is ${previewValue(issue.input)}${suggestion(issue.input, choices)}`;
-  const ownWords = !issue.message.startsWith('Invalid ');
-  const legal = ownWords ? issue.message : describeExpected(issue.expected ?? '', choices);
-  return `${location} is ${previewValue(issue.input)}; it must be ${legal}`;
+  const hasCustomMessage = !issue.message.startsWith('Invalid ');
+  const expectation = hasCustomMessage
+    ? issue.message
+    : describeExpected(issue.expected ?? '', choices);
+  return `${location} is ${previewValue(issue.input)}; it must be ${expectation}`;
 }
 
 /** Describes the valid values, replacing valibot's own wording. */

@@ -70,28 +70,32 @@ const headerSchema = objectSchema<
 );
 
 /** Opens the folder for more blocks of these runs, and creates it if necessary. */
-export async function openParts(folder: string, header: PartsHeader, place: Place): Promise<Parts> {
+export async function openParts(
+  folder: string,
+  header: PartsHeader,
+  context: Place,
+): Promise<Parts> {
   const path = join(folder, headerFile);
-  await mkdir(resolve(place.cwd ?? '.', folder), { recursive: true }).catch((error: unknown) => {
+  await mkdir(resolve(context.cwd ?? '.', folder), { recursive: true }).catch((error: unknown) => {
     throw new UserError(`${folder} cannot be created: ${fileReason(error)}`);
   });
   const text = `${JSON.stringify({ counterpoint: 'parts', version: 1, ...header })}\n`;
-  if (!(await exists(path, place))) await writeText(path, text, place);
+  if (!(await exists(path, context))) await writeText(path, text, context);
   // Another process may have written the file concurrently, possibly for different runs.
-  const stored = await readText(path, place);
+  const stored = await readText(path, context);
   if (stored !== text) assertSameRuns(folder, parseHeader(stored, path), header);
-  return loadParts(folder, stored, place);
+  return loadParts(folder, stored, context);
 }
 
 /** Opens a folder of parts to read them. */
-export async function readParts(folder: string, place: Place): Promise<Parts> {
+export async function readParts(folder: string, context: Place): Promise<Parts> {
   const path = join(folder, headerFile);
-  if (!(await exists(path, place)))
+  if (!(await exists(path, context)))
     throw new UserError(
       `${folder} has no ${headerFile}, so it contains no results; write them with \`run SYSTEM --seed 1 --runs ` +
         `100000 --parts ${folder}\``,
     );
-  return loadParts(folder, await readText(path, place), place);
+  return loadParts(folder, await readText(path, context), context);
 }
 
 function assertSameRuns(folder: string, stored: PartsHeader, current: PartsHeader): void {
@@ -105,12 +109,12 @@ function assertSameRuns(folder: string, stored: PartsHeader, current: PartsHeade
     const option = options.find(
       (name) => JSON.stringify(stored.options[name]) !== JSON.stringify(current.options[name]),
     );
-    const [what, old, asked] =
+    const [field, storedValue, requestedValue] =
       key === 'options' && option !== undefined
         ? [option, stored.options[option], current.options[option]]
         : [key, stored[key], current[key]];
     throw new UserError(
-      `${folder} holds results of different runs: ${what} is ${previewValue(old)} there and ${previewValue(asked)} here; name another folder`,
+      `${folder} holds results of different runs: ${field} is ${previewValue(storedValue)} there and ${previewValue(requestedValue)} here; name another folder`,
     );
   }
   const changed = current.code && stored.code && changedCode(stored.code, current.code);
@@ -127,7 +131,7 @@ function assertSameRuns(folder: string, stored: PartsHeader, current: PartsHeade
     );
 }
 
-function loadParts(folder: string, text: string, place: Place): Parts {
+function loadParts(folder: string, text: string, context: Place): Parts {
   const header = parseHeader(text, join(folder, headerFile));
   const { asked } = header.question;
   const id = createHash('sha256').update(text).digest('hex').slice(0, 16);
@@ -136,7 +140,7 @@ function loadParts(folder: string, text: string, place: Place): Parts {
   return {
     header,
     async present() {
-      const names = await readdir(resolve(place.cwd ?? '.', folder));
+      const names = await readdir(resolve(context.cwd ?? '.', folder));
       return names
         .flatMap((name) => /^block-(\d+)\.json$/.exec(name)?.[1] ?? [])
         .map(Number)
@@ -144,7 +148,7 @@ function loadParts(folder: string, text: string, place: Place): Parts {
     },
     async read(block) {
       const path = pathOf(block);
-      const value = parseJson(await readText(path, place), path);
+      const value = parseJson(await readText(path, context), path);
       const content = isRecord(value) && value.of === id && value.block === block ? value : {};
       const runs = Math.min(blockSize, asked - block * blockSize);
       if (content.runs !== runs)
@@ -154,7 +158,7 @@ function loadParts(folder: string, text: string, place: Place): Parts {
       return content as unknown as Block;
     },
     write: (block, content) =>
-      writeText(pathOf(block), `${JSON.stringify({ of: id, block, ...content })}\n`, place),
+      writeText(pathOf(block), `${JSON.stringify({ of: id, block, ...content })}\n`, context),
   };
 }
 

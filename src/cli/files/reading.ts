@@ -16,15 +16,15 @@ export interface Place {
 }
 
 /** The text of a file, or of standard input for `-`: UTF-8 or UTF-16, compressed with gzip or not. */
-export async function readText(path: string, place: Place): Promise<string> {
+export async function readText(path: string, context: Place): Promise<string> {
   if (path === '-') addStandardInput();
-  else addInput(resolve(place.cwd ?? '.', path), `the input ${path}`);
-  const given = await (path === '-'
-    ? (place.readInput ?? readStandardInput)()
-    : readFile(resolve(place.cwd ?? '.', path)).catch((error: unknown) => {
-        throw readError(path, error, place.cwd);
+  else addInput(resolve(context.cwd ?? '.', path), `the input ${path}`);
+  const content = await (path === '-'
+    ? (context.readInput ?? readStandardInput)()
+    : readFile(resolve(context.cwd ?? '.', path)).catch((error: unknown) => {
+        throw readError(path, error, context.cwd);
       }));
-  const text = typeof given === 'string' ? given : decodeText(given, sourceName(path));
+  const text = typeof content === 'string' ? content : decodeText(content, sourceName(path));
   // No supported format starts with a code fence, but text copied from a web page or a chat may.
   if (/^\s*```/.test(text))
     throw new UserError(

@@ -15,19 +15,19 @@ export async function prepareReport(
   data: string,
   pages: readonly string[],
   kind: ReportKind,
-  place: Place,
+  context: Place,
 ): Promise<void> {
-  await makeFolder(out, place);
-  await assertReplaceable([data, ...pages], place);
-  for (const file of [...pages, data]) await assertWritable(file, place);
-  if (await exists(data, place)) return;
+  await makeFolder(out, context);
+  await assertReplaceable([data, ...pages], context);
+  for (const file of [...pages, data]) await assertWritable(file, context);
+  if (await exists(data, context)) return;
   const { version, systems = [] } = kind;
   const start = JSON.stringify({
     counterpoint: 'comparison',
     version,
     ...(systems.length > 0 && { systems }),
   });
-  await writeText(data, `${start.slice(0, -1)}${incompleteReportSuffix}`, place);
+  await writeText(data, `${start.slice(0, -1)}${incompleteReportSuffix}`, context);
 }
 
 /** The leading fields of a report's data.json. */
@@ -79,12 +79,12 @@ export async function makeFolder(out: string, { cwd = '.' }: Place): Promise<voi
 }
 
 /** Throws if any of the files already exists, unless the folder has a data.json that `compare` wrote. */
-async function assertReplaceable(files: readonly string[], place: Place): Promise<void> {
+async function assertReplaceable(files: readonly string[], context: Place): Promise<void> {
   const [data = ''] = files;
-  const before = await readFile(resolve(place.cwd ?? '.', data), 'utf8').catch(() => '');
+  const before = await readFile(resolve(context.cwd ?? '.', data), 'utf8').catch(() => '');
   if (dataPrefixPattern.test(before)) return;
   for (const file of files)
-    if (await exists(file, place))
+    if (await exists(file, context))
       throw new UserError(
         `${file} already exists and was not written by \`compare\`; name another folder with --out`,
       );

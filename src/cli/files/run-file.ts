@@ -15,8 +15,12 @@ import { writeText } from './writing.ts';
  *
  * `await writeRunFile('run.jsonl', runFileOf(run(system, { seed: 1, trace: true })))`
  */
-export async function writeRunFile(path: string, file: RunFile, place: Place = {}): Promise<void> {
-  await writeText(path, runFileText(file), place);
+export async function writeRunFile(
+  path: string,
+  file: RunFile,
+  context: Place = {},
+): Promise<void> {
+  await writeText(path, runFileText(file), context);
 }
 
 /** The text of the run file. */
@@ -25,8 +29,8 @@ export function runFileText({ header, decisions, footer }: RunFile): string {
 }
 
 /** Reads and validates a run file. Throws a {@link UserError} that names the line and the field. */
-export async function readRunFile(path: string, place: Place = {}): Promise<RunFile> {
-  return parseRunFile(await readText(path, place), sourceName(path));
+export async function readRunFile(path: string, context: Place = {}): Promise<RunFile> {
+  return parseRunFile(await readText(path, context), sourceName(path));
 }
 
 /** Parses a run file; `source` names it in error messages. */

@@ -32,41 +32,43 @@ export interface SearchFile {
 }
 
 /** Opens the file and verifies that it is complete; undefined if it does not exist. */
-export function openSearchFile(path: string, named: string): SearchFile | undefined {
+export function openSearchFile(path: string, displayName: string): SearchFile | undefined {
   let file: number;
   try {
     file = openSync(path, 'r');
   } catch (error) {
     if (isMissing(error)) return undefined;
-    throw new UserError(`${named} cannot be read: ${fileReason(error)}`);
+    throw new UserError(`${displayName} cannot be read: ${fileReason(error)}`);
   }
-  const refuse = (what: string): never => {
+  const reject = (reason: string): never => {
     closeSync(file);
-    throw new UserError(`${named} ${what}; delete it to start over, or choose another file`);
+    throw new UserError(
+      `${displayName} ${reason}; delete it to start over, or choose another file`,
+    );
   };
   const read = (bytes: Uint8Array, from: number): void => {
-    for (let done = 0; done < bytes.length; ) {
-      const count = readSync(file, bytes, done, bytes.length - done, from + done);
-      if (count === 0) refuse('is truncated');
-      done += count;
+    for (let offset = 0; offset < bytes.length; ) {
+      const count = readSync(file, bytes, offset, bytes.length - offset, from + offset);
+      if (count === 0) reject('is truncated');
+      offset += count;
     }
   };
   const { size } = fstatSync(file);
-  const begin = Buffer.alloc(Math.min(size, 4 * chunkWords));
-  read(begin, 0);
-  const lineEnd = begin.indexOf('\n');
-  if (!begin.subarray(0, fileMarker.length).equals(Buffer.from(fileMarker)) || lineEnd < 0)
-    refuse('is not a checkpoint file');
+  const head = Buffer.alloc(Math.min(size, 4 * chunkWords));
+  read(head, 0);
+  const lineEnd = head.indexOf('\n');
+  if (!head.subarray(0, fileMarker.length).equals(Buffer.from(fileMarker)) || lineEnd < 0)
+    reject('is not a checkpoint file');
   const end = size - digestBytes;
   const hash = createHash('sha256');
-  for (let at = 0; at < end; at += begin.length) {
-    const piece = begin.subarray(0, end - at);
-    read(piece, at);
-    hash.update(piece);
+  for (let at = 0; at < end; at += head.length) {
+    const chunk = head.subarray(0, end - at);
+    read(chunk, at);
+    hash.update(chunk);
   }
   const digest = Buffer.alloc(digestBytes);
   if (end > lineEnd) read(digest, end);
-  if (!hash.digest().equals(digest)) refuse('is corrupt or truncated');
+  if (!hash.digest().equals(digest)) reject('is corrupt or truncated');
   const line = Buffer.alloc(lineEnd);
   read(line, 0);
   const { about } = JSON.parse(line.toString()) as { readonly about: CheckIdentity };
@@ -89,15 +91,15 @@ export function openSearchFile(path: string, named: string): SearchFile | undefi
 /** Writes to a temporary file and renames it when it is complete. */
 export class SearchFileWriter {
   readonly #path: string;
-  readonly #named: string;
+  readonly #displayName: string;
   readonly #temporaryPath: string;
   readonly #file: number;
   readonly #hash: Hash = createHash('sha256');
-  readonly #piece = new Int32Array(chunkWords);
+  readonly #chunk = new Int32Array(chunkWords);
 
-  constructor(path: string, named: string, about: CheckIdentity) {
+  constructor(path: string, displayName: string, about: CheckIdentity) {
     this.#path = path;
-    this.#named = named;
+    this.#displayName = displayName;
     this.#temporaryPath = `${path}.${randomUUID().slice(0, 8)}.part`;
     this.#file = this.#orThrowUserError(() => openSync(this.#temporaryPath, 'wx'));
     const line = `${fileMarker}"version":1,"about":${JSON.stringify(about)}}\n`;
@@ -108,8 +110,8 @@ export class SearchFileWriter {
     for (let at = 0; at < words.length; at += chunkWords) {
       // The search's memory may be shared, and shared memory cannot be written to a file directly.
       const part = words.subarray(at, at + chunkWords);
-      this.#piece.set(part);
-      this.#append(new Uint8Array(this.#piece.buffer, 0, part.byteLength));
+      this.#chunk.set(part);
+      this.#append(new Uint8Array(this.#chunk.buffer, 0, part.byteLength));
     }
   }
 
@@ -125,8 +127,8 @@ export class SearchFileWriter {
   #append(bytes: Uint8Array): void {
     this.#hash.update(bytes);
     this.#orThrowUserError(() => {
-      for (let done = 0; done < bytes.length; )
-        done += writeSync(this.#file, bytes, done, bytes.length - done);
+      for (let offset = 0; offset < bytes.length; )
+        offset += writeSync(this.#file, bytes, offset, bytes.length - offset);
     });
   }
 
@@ -135,7 +137,7 @@ export class SearchFileWriter {
       return work();
     } catch (error) {
       rmSync(this.#temporaryPath, { force: true });
-      throw new UserError(`${this.#named} cannot be written: ${fileReason(error)}`);
+      throw new UserError(`${this.#displayName} cannot be written: ${fileReason(error)}`);
     }
   }
 }

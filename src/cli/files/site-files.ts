@@ -50,10 +50,10 @@ export async function withReport(site: SiteFiles, folder: string, cwd: string): 
     const path = join(entry.parentPath, entry.name);
     files.set(`report/${relative(from, path).replaceAll('\\', '/')}`, await readFile(path));
   }
-  const back =
+  const backLink =
     '<p class="note"><a href="../index.html">Lessons, labs, playground and manual</a></p>';
-  const front = String(files.get('report/index.html'));
-  files.set('report/index.html', front.replace('<main>', `<main>${back}`));
+  const frontPage = String(files.get('report/index.html'));
+  files.set('report/index.html', frontPage.replace('<main>', `<main>${backLink}`));
   files.set(
     'report.html',
     '<!doctype html><title>The report</title><meta http-equiv="refresh" content="0; url=report/index.html"><a href="report/index.html">The report</a>\n',

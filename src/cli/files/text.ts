@@ -8,22 +8,22 @@ import { UserError } from '../../model/data/errors.ts';
  * For any other encoding it throws a {@link UserError} with the line, the byte and a conversion hint, since guessing
  * could make two different keys equal. `source` names the input in error messages.
  */
-export function decodeText(given: Uint8Array, source: string): string {
-  const refuse = (what: string): never => {
-    throw new UserError(`${source} ${what}`);
+export function decodeText(input: Uint8Array, source: string): string {
+  const reject = (reason: string): never => {
+    throw new UserError(`${source} ${reason}`);
   };
-  const packed = startsWith(given, [0x1f, 0x8b]);
-  const bytes = packed ? decompress(given, refuse) : given;
-  if (bytes.length > constants.MAX_STRING_LENGTH) return refuse(`is too large: ${sizeLimitHint}`);
+  const isGzipped = startsWith(input, [0x1f, 0x8b]);
+  const bytes = isGzipped ? decompress(input, reject) : input;
+  if (bytes.length > constants.MAX_STRING_LENGTH) return reject(`is too large: ${sizeLimitHint}`);
   const archive = archiveSignatures.find(({ magic }) => startsWith(bytes, magic));
   if (archive !== undefined)
-    return refuse(`is compressed with ${archive.name}; unpack it first (gzip is read as it is)`);
-  const utf16 = detectUtf16(bytes, refuse);
-  const text = utf16 === undefined ? decodeUtf8(bytes, refuse) : decodeUtf16(bytes, utf16, refuse);
-  const zero = text.indexOf('\0');
-  if (zero >= 0)
-    refuse(
-      `is not text at line ${lineAt(text, zero)}, which has a zero byte: it is damaged, or partly in UTF-16 (as >> of PowerShell adds lines); save it again as UTF-8`,
+    return reject(`is compressed with ${archive.name}; unpack it first (gzip is read as it is)`);
+  const utf16 = detectUtf16(bytes, reject);
+  const text = utf16 === undefined ? decodeUtf8(bytes, reject) : decodeUtf16(bytes, utf16, reject);
+  const nulIndex = text.indexOf('\0');
+  if (nulIndex >= 0)
+    reject(
+      `is not text at line ${lineAt(text, nulIndex)}, which has a zero byte: it is damaged, or partly in UTF-16 (as >> of PowerShell adds lines); save it again as UTF-8`,
     );
   // Some old programs end lines with a carriage return only.
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');
@@ -38,7 +38,7 @@ export function assertUtf8Module(bytes: Uint8Array, source: string): void {
     );
 }
 
-type Reject = (what: string) => never;
+type Reject = (reason: string) => never;
 
 const sizeLimitHint = `the limit is ${Math.floor(constants.MAX_STRING_LENGTH / 2 ** 20)} MB of text`;
 
@@ -55,14 +55,14 @@ function startsWith(bytes: Uint8Array, magic: readonly number[]): boolean {
   return magic.every((byte, index) => bytes[index] === byte);
 }
 
-function decompress(bytes: Uint8Array, refuse: Reject): Uint8Array {
+function decompress(bytes: Uint8Array, reject: Reject): Uint8Array {
   try {
     return gunzipSync(bytes, { maxOutputLength: constants.MAX_STRING_LENGTH });
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
     if (code === 'ERR_BUFFER_TOO_LARGE')
-      return refuse(`is too large when unpacked: ${sizeLimitHint}`);
-    return refuse(
+      return reject(`is too large when unpacked: ${sizeLimitHint}`);
+    return reject(
       `is a gzip file that is ${code === 'Z_BUF_ERROR' ? 'cut off' : 'damaged'}; compress it again`,
     );
   }
@@ -72,27 +72,27 @@ function decompress(bytes: Uint8Array, refuse: Reject): Uint8Array {
  * Detects the byte order of UTF-16 from the byte-order mark, or else from zero bytes: all formats begin with ASCII
  * characters, which UTF-16 encodes with one zero byte (RFC 4627, section 3).
  */
-function detectUtf16(bytes: Uint8Array, refuse: Reject): 'utf-16le' | 'utf-16be' | undefined {
+function detectUtf16(bytes: Uint8Array, reject: Reject): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second, third, fourth] = bytes;
   const isLittle32 = second === (first === 0xff ? 0xfe : 0) && third === 0 && fourth === 0;
   const isBig32 = first === 0 && second === 0 && (third === 0xfe || third === 0);
-  if (isLittle32 || isBig32) return refuse('is UTF-32 or not a text file; save it as UTF-8');
+  if (isLittle32 || isBig32) return reject('is UTF-32 or not a text file; save it as UTF-8');
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
   return undefined;
 }
 
-function decodeUtf16(bytes: Uint8Array, encoding: string, refuse: Reject): string {
+function decodeUtf16(bytes: Uint8Array, encoding: string, reject: Reject): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    return refuse(
+    return reject(
       'is UTF-16 with an incomplete character: it is truncated or corrupt; save it as UTF-8',
     );
   }
 }
 
-function decodeUtf8(bytes: Uint8Array, refuse: Reject): string {
+function decodeUtf8(bytes: Uint8Array, reject: Reject): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
@@ -100,10 +100,10 @@ function decodeUtf8(bytes: Uint8Array, refuse: Reject): string {
     const lineStart = bytes.lastIndexOf(0x0a, at - 1) + 1;
     const line = bytes.subarray(0, at).filter((byte) => byte === 0x0a).length + 1;
     if (isCharacterPrefix(bytes.subarray(at)))
-      return refuse('ends with an incomplete character: it is truncated, or not UTF-8');
+      return reject('ends with an incomplete character: it is truncated, or not UTF-8');
     const byte = bytes[at] ?? 0;
     const sign = new TextDecoder('windows-1252').decode(bytes.subarray(at, at + 1));
-    return refuse(
+    return reject(
       `is not in UTF-8: line ${line}, byte ${at - lineStart + 1} is 0x${byte.toString(16).toUpperCase()}, which is "${sign}" in Windows-1252; save the file with the encoding UTF-8, or convert it, as in iconv -f WINDOWS-1252 -t UTF-8`,
     );
   }
@@ -111,14 +111,14 @@ function decodeUtf8(bytes: Uint8Array, refuse: Reject): string {
 
 /** The index of the first byte that is not part of a character in UTF-8. */
 function firstInvalidByte(bytes: Uint8Array): number {
-  const replaced = '\uFFFD';
+  const replacementChar = '\uFFFD';
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
   const isReplacedHere = (at: number): boolean =>
     !startsWith(bytes.subarray(at), [0xef, 0xbf, 0xbd]);
   let offset = 0;
   let from = 0;
   for (;;) {
-    const index = text.indexOf(replaced, from);
+    const index = text.indexOf(replacementChar, from);
     if (index < 0) return offset;
     offset += Buffer.byteLength(text.slice(from, index));
     if (isReplacedHere(offset)) return offset;

@@ -32,15 +32,15 @@ export async function findWorkflowFiles(
 ): Promise<readonly FoundFile[]> {
   const found: FoundFile[] = [];
   const visit = async (path: string, name: string | undefined): Promise<string | undefined> => {
-    const full = await realpath(resolve(cwd, path));
-    const info = await stat(full);
-    if (name === '.git' || seen.has(full)) return undefined;
+    const realPath = await realpath(resolve(cwd, path));
+    const info = await stat(realPath);
+    if (name === '.git' || seen.has(realPath)) return undefined;
     if (info.isDirectory()) {
       if (name !== undefined && isExcluded(path)) return 'excluded by the config file';
       if (name !== undefined && generatedFolders.test(name))
         return 'a hidden or generated folder; name it to have it read';
-      seen.add(full);
-      for (const entry of (await readdir(full)).sort()) await attempt(join(path, entry), entry);
+      seen.add(realPath);
+      for (const entry of (await readdir(realPath)).sort()) await attempt(join(path, entry), entry);
       return undefined;
     }
     if (!info.isFile() || binaryFile.test(path)) return undefined;
@@ -49,13 +49,13 @@ export async function findWorkflowFiles(
         ? `larger than ${maxBytes / 1e6} MB; name it to have it read`
         : undefined;
     const detection = detect(
-      isNamedWorkflow(path) ? '' : decodeLeniently(await readFile(full), path),
+      isNamedWorkflow(path) ? '' : decodeLeniently(await readFile(realPath), path),
       path,
     );
     if (detection.is === 'other') return undefined;
     if (detection.is === 'skipped') return detection.reason;
     if (isExcluded(path)) return 'excluded by the config file';
-    seen.add(full);
+    seen.add(realPath);
     found.push(detection.is === 'template' ? { path, references: detection.references } : { path });
     return undefined;
   };

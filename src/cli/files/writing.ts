@@ -53,16 +53,16 @@ async function replaceFile(path: string, text: string): Promise<void> {
  * Throws a {@link UserError} if the file cannot be written, so that a long check does not fail at its end.
  */
 export async function assertWritable(path: string, { cwd = '.' }: Place = {}): Promise<void> {
-  const full = resolve(cwd, path);
-  await assertNotInput(full, path);
-  const refuse = (reason: string): never => {
+  const fullPath = resolve(cwd, path);
+  await assertNotInput(fullPath, path);
+  const reject = (reason: string): never => {
     throw new UserError(`${path} cannot be written: ${reason}`);
   };
-  const existing = await stat(full).catch((error: unknown) =>
-    isMissing(error) ? undefined : refuse(fileReason(error)),
+  const existing = await stat(fullPath).catch((error: unknown) =>
+    isMissing(error) ? undefined : reject(fileReason(error)),
   );
-  if (existing?.isDirectory() === true) return refuse('it is a folder; name a file in it');
-  await access(existing === undefined ? dirname(full) : full, constants.W_OK).catch(
-    (error: unknown) => refuse(isMissing(error) ? 'its folder does not exist' : fileReason(error)),
+  if (existing?.isDirectory() === true) return reject('it is a folder; name a file in it');
+  await access(existing === undefined ? dirname(fullPath) : fullPath, constants.W_OK).catch(
+    (error: unknown) => reject(isMissing(error) ? 'its folder does not exist' : fileReason(error)),
   );
 }

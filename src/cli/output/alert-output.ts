@@ -14,9 +14,9 @@ import type { ExpectationResult } from '../../studies/alerts/expectations.ts';
 import { notificationRows, notificationTable } from '../../studies/alerts/page-counts.ts';
 import type { AlertConfirmation } from '../commands/confirm-alerts.ts';
 import type { Io } from '../io.ts';
-import { actingJson, actingText } from './acting-output.ts';
 import { pluralize } from './formatting.ts';
 import { paint, paintVerdict, table, wrapText } from './layout.ts';
+import { remediationJson, remediationText } from './remediation-output.ts';
 
 interface AlertDetails {
   /** Whether --act was given. */
@@ -46,7 +46,7 @@ export function alertJson(figures: AlertFigures, details: AlertDetails) {
     expectations,
     mapping,
     mistakes,
-    ...(acted === undefined ? {} : { acting: actingJson(acted) }),
+    ...(acted === undefined ? {} : { acting: remediationJson(acted) }),
     ...(confirmation === undefined ? {} : { confirmation }),
   };
 }
@@ -89,7 +89,7 @@ export function alertText(
     ...explanations(figures).map(section),
     pages.rows.length === 0 ? '' : table(pages.head, pages.rows, io),
     isSimulated ? paragraph(pages.note) : '',
-    acted === undefined ? '' : actingText(acted, io),
+    acted === undefined ? '' : remediationText(acted, io),
     confirmation === undefined ? '' : confirmationText(confirmation, io),
     expectations
       .map(({ expectation, verdict, reason }) =>

@@ -65,12 +65,12 @@ function lassoText(path: Counterexample, steps: number, width: number): readonly
 
 /** Keeps the first lines and the last ones, which show how the trace ends. */
 function elideMiddle(lines: readonly string[]): readonly string[] {
-  const ending = 6;
+  const tailLines = 6;
   const left = lines.length - maxShortTraceLines + 1;
   return [
-    ...lines.slice(0, maxShortTraceLines - ending - 1),
+    ...lines.slice(0, maxShortTraceLines - tailLines - 1),
     `  ... ${left} more lines ...`,
-    ...lines.slice(-ending),
+    ...lines.slice(-tailLines),
   ];
 }
 

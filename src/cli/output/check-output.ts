@@ -12,10 +12,10 @@ import {
   describeBounds,
   describeCheckVerdict,
   describeStateCounts,
-  describeStopReason,
   formatCount,
   formatSettings,
   pluralize,
+  stopReasonText,
 } from './formatting.ts';
 import { paint, paintVerdict, wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
@@ -83,7 +83,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
   const { width, hasColour } = io;
   const verdict = describeCheckVerdict(
     result,
-    stop === undefined ? undefined : describeStopReason[stop],
+    stop === undefined ? undefined : stopReasonText[stop],
     stage === undefined ? undefined : stages[stage],
   );
   return [
@@ -148,9 +148,9 @@ function undecidedNote(
   { verdict, complete, properties, distinct }: CheckResult,
   { canGoOn, io }: CheckDetails,
 ): readonly string[] {
-  const open = properties.filter((one) => one.verdict === 'unknown').length;
-  if (verdict !== 'violated' || complete || open === 0 || !canGoOn) return [];
-  const rest = open === 1 ? 'the property that is' : 'the properties that are';
+  const unknownCount = properties.filter((one) => one.verdict === 'unknown').length;
+  if (verdict !== 'violated' || complete || unknownCount === 0 || !canGoOn) return [];
+  const rest = unknownCount === 1 ? 'the property that is' : 'the properties that are';
   // The state space beyond a violation is often infinite, so the suggested command has a budget.
   const budget = 10 ** Math.max(4, Math.ceil(Math.log10(distinct)) + 1);
   const advice = `To check ${rest} still unknown, fix this violation first, or add --counterexamples 2 --max-states ${budget}.`;
@@ -207,8 +207,8 @@ function describeOutOfBounds({ outside, bounds }: CheckResult): string {
 
 function describeCollisionRisk({ omission }: CheckResult): string {
   if (omission === undefined) return '';
-  const odds = omission.toExponential(0);
-  return `; 64-bit fingerprints: the probability that a collision hid a state is ${odds}`;
+  const probability = omission.toExponential(0);
+  return `; 64-bit fingerprints: the probability that a collision hid a state is ${probability}`;
 }
 
 function growthNote({ verdict, growth }: CheckResult, width: number): readonly string[] {

@@ -10,7 +10,7 @@ import { jsonDocument } from './json-document.ts';
 import { paint, table, wrapText } from './layout.ts';
 
 /** The command that was run, and the files that it wrote. */
-export interface Written {
+export interface WrittenFiles {
   readonly command: string;
   readonly pages: readonly string[];
   readonly data: string;
@@ -18,20 +18,20 @@ export interface Written {
 
 export function compareText(
   { cells, findings = [], data: { protocols } }: Comparison,
-  { command, pages, data }: Written,
+  { command, pages, data }: WrittenFiles,
   io: Io,
 ): string {
   const { width, hasColour } = io;
-  const different = cells.filter(contradictsClaim);
+  const contradicting = cells.filter(contradictsClaim);
   const [first = '', ...others] = pages;
   const sections = [
     `${paint('dim', command, hasColour)}\n`,
     findings.length === 0
       ? countsTable(cells, io)
       : findings.map(({ title }) => wrapText(`- ${title}.`, width, 0, 2)).join(''),
-    different.length === 0
+    contradicting.length === 0
       ? ''
-      : table(['not as claimed', 'claim', 'found'], different.map(unequalRow), io),
+      : table(['not as claimed', 'claim', 'found'], contradicting.map(unequalRow), io),
     matchSummary(cells)
       .map((line) => wrapText(`${line}.`, width))
       .join(''),
@@ -71,7 +71,7 @@ const shortNames: Readonly<Record<string, string>> = {
 };
 
 /** Explains why the pages were written to a subfolder. */
-export function otherReport(out: string): string {
+export function otherReportNote(out: string): string {
   return `${out} contains the report of another comparison, which was not changed.`;
 }
 
@@ -80,13 +80,13 @@ function countsTable(cells: readonly Cell[], io: Io): string {
   const figures = new Map<string, Cell[]>();
   for (const cell of cells) figures.set(cell.figure, [...(figures.get(cell.figure) ?? []), cell]);
   const rows = [...figures].map(([figure, members]) => {
-    const equal = members.filter((cell) => cell.isEqual).length;
+    const equalCount = members.filter((cell) => cell.isEqual).length;
     const colour = members.some(contradictsClaim)
       ? 'red'
-      : equal === members.length
+      : equalCount === members.length
         ? 'green'
         : 'yellow';
-    return [figure, paint(colour, `${equal} of ${members.length}`, io.hasColour)];
+    return [figure, paint(colour, `${equalCount} of ${members.length}`, io.hasColour)];
   });
   return table(['figure', 'as claimed'], rows, io);
 }

@@ -25,7 +25,7 @@ export function describeCounterexample(
 ): CounterexampleTrace {
   const replayed = replay(system, file);
   const property = propertiesAndLemmas(system).find(({ name }) => name === file.header.property);
-  const why =
+  const contradiction =
     property === undefined
       ? ''
       : contradictionSentence(
@@ -33,7 +33,7 @@ export function describeCounterexample(
           replayed.end,
           stateBefore(system, file, property, replayed.end),
         );
-  const ending = why === '' ? '' : wrapText(why, width);
+  const ending = contradiction === '' ? '' : wrapText(contradiction, width);
   const fullText = story(replayed, { width });
   const text =
     lines === undefined

@@ -7,8 +7,8 @@ import { table, wrapText } from './layout.ts';
 /** The file for the counterexample with that number: FILE, then FILE-2 with the same extension, and so on. */
 export function numberedPath(path: string, index: number): string {
   if (index === 0) return path;
-  const ending = /\.[^./\\]+$/.exec(path)?.[0] ?? '';
-  return `${path.slice(0, path.length - ending.length)}-${index + 1}${ending}`;
+  const extension = /\.[^./\\]+$/.exec(path)?.[0] ?? '';
+  return `${path.slice(0, path.length - extension.length)}-${index + 1}${extension}`;
 }
 
 export function otherCounterexamples(
@@ -28,15 +28,15 @@ export function otherCounterexamples(
     lastStep(path),
     trace === undefined || !('header' in path) ? '' : numberedPath(trace, index + 1),
   ]);
-  const named = trace === undefined ? rows.map((row) => row.slice(0, 3)) : rows;
-  const heads = ['property', 'length', 'last step', 'written to'];
+  const tableRows = trace === undefined ? rows.map((row) => row.slice(0, 3)) : rows;
+  const headings = ['property', 'length', 'last step', 'written to'];
   return [
     '\n',
     wrapText(
       `${pluralize(others.length, 'more counterexample')}, each the shortest for its kind of last step:`,
       io.width,
     ),
-    table(heads.slice(0, named[0]?.length ?? 0), named, io),
+    table(headings.slice(0, tableRows[0]?.length ?? 0), tableRows, io),
   ];
 }
 

@@ -27,9 +27,9 @@ export function withAlertCollector(other: Listener) {
       if (typeof alert !== 'string') return;
       if (effect.name === 'alerted')
         fired.push({ alert, firedAtMs: atUs / 1000, resolvedAtMs: null });
-      const open = fired.findLastIndex((one) => one.alert === alert);
-      if (effect.name === 'resolved' && open >= 0)
-        fired[open] = { ...(fired[open] as FiredAlert), resolvedAtMs: atUs / 1000 };
+      const lastIndex = fired.findLastIndex((one) => one.alert === alert);
+      if (effect.name === 'resolved' && lastIndex >= 0)
+        fired[lastIndex] = { ...(fired[lastIndex] as FiredAlert), resolvedAtMs: atUs / 1000 };
     },
   };
   const alertsOf = ({ end }: Run): readonly FiredAlert[] | undefined =>

@@ -53,32 +53,34 @@ export function describeCheckVerdict(
 ): string {
   const { verdict, complete, scope, timing, fairness, properties, assumptions = [] } = result;
   const sizes = stage === undefined ? '' : ` with ${stage.description},`;
-  const within =
+  const scopeClause =
     scope === undefined
       ? ''
       : `${sizes} within ${describeScope(scope).replaceAll(' <= ', `${nonBreakingSpace}<=${nonBreakingSpace}`)}`;
-  const fair = fairness === undefined ? '' : `; fairness: ${fairness}`;
-  const conditions = `${timing === undefined ? '' : `, ${timing} timing`}${fair}`;
-  const assuming =
+  const fairnessClause = fairness === undefined ? '' : `; fairness: ${fairness}`;
+  const conditions = `${timing === undefined ? '' : `, ${timing} timing`}${fairnessClause}`;
+  const assumptionClause =
     assumptions.length === 0 ? '' : `, assuming that ${assumptions.join(' and that ')}`;
   const others =
-    assuming === '' ? '' : `; verdicts without a counterexample are given${assuming.slice(1)}`;
+    assumptionClause === ''
+      ? ''
+      : `; verdicts without a counterexample are given${assumptionClause.slice(1)}`;
   switch (verdict) {
     case 'holds':
-      return `holds in every reachable state${within}${conditions}${assuming}${result.safetyOnly ? '; safety properties only' : ''}${vacuityNote(properties)}`;
+      return `holds in every reachable state${scopeClause}${conditions}${assumptionClause}${result.safetyOnly ? '; safety properties only' : ''}${vacuityNote(properties)}`;
     case 'violated':
-      return `violated${within}${conditions}${complete ? others : '; the search stopped there'}`;
+      return `violated${scopeClause}${conditions}${complete ? others : '; the search stopped there'}`;
     case 'unknown':
       if (
         complete &&
         stoppedBy === undefined &&
         Object.values(stage?.reached ?? {}).includes(false)
       )
-        return `unknown${within}${conditions}: nothing was violated, but the system makes no progress within these bounds`;
+        return `unknown${scopeClause}${conditions}: nothing was violated, but the system makes no progress within these bounds`;
       if (complete && properties.length === 0)
-        return `unknown${within}${conditions}: no property was evaluated, so the states were only counted`;
+        return `unknown${scopeClause}${conditions}: no property was evaluated, so the states were only counted`;
       return (
-        `unknown${within}${conditions}: ${stoppedBy ?? describeUnknownReason(result)}, and no violation was found in ` +
+        `unknown${scopeClause}${conditions}: ${stoppedBy ?? describeUnknownReason(result)}, and no violation was found in ` +
         'the explored states'
       );
   }
@@ -93,12 +95,14 @@ function vacuityNote(properties: CheckResult['properties']): string {
 /** Explains why a check that was not interrupted has the verdict `unknown`. */
 function describeUnknownReason({ complete, properties, bounds }: CheckResult): string {
   if (!complete) return 'the state budget was exhausted';
-  const open = properties.filter(({ reason }) => reason === 'bounds').map(({ name }) => name);
+  const boundedNames = properties
+    .filter(({ reason }) => reason === 'bounds')
+    .map(({ name }) => name);
   if (properties.some(({ reason }) => reason === 'late timers'))
     return 'a timer fires only when no message or choice is pending, and here one can always be pending; use --timing asynchronous or timed';
-  return open.length === 0
+  return boundedNames.length === 0
     ? 'the budget for checking a history was exhausted'
-    : `whether ${open.join(' and ')} ${open.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;
+    : `whether ${boundedNames.join(' and ')} ${boundedNames.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;
 }
 
 /** Names the bounds that the search reached: `its constraint`. */
@@ -177,22 +181,22 @@ export function formatSettings(values: Readonly<Record<string, unknown>>): strin
 /** Durations in words: `mean 40 ms, p50 39 ms, p99 71 ms, max 80 ms`; a single duration is printed alone. */
 export function describeDurations({ count, meanMs, maxMs, percentilesMs }: Durations): string {
   if (count === 1 || meanMs === maxMs) return milliseconds(maxMs ?? 0);
-  const shares = Object.entries(percentilesMs ?? {}).map(
+  const percentiles = Object.entries(percentilesMs ?? {}).map(
     ([name, value]) => `${name} ${milliseconds(value)}`,
   );
   const labels = [
     `mean ${milliseconds(meanMs ?? 0)}`,
-    ...shares,
+    ...percentiles,
     `max ${milliseconds(maxMs ?? 0)}`,
   ];
   return labels.join(', ');
 }
 
 /** Formats a fraction as `99.95 %`. Only exactly 1 is printed as 100 %. */
-export function percent(share: number): string {
-  const rounded = Math.round(share * 10_000) / 100;
-  if (share < 1 && rounded === 100) return '> 99.99 %';
-  if (share > 0 && rounded === 0) return '< 0.01 %';
+export function percent(fraction: number): string {
+  const rounded = Math.round(fraction * 10_000) / 100;
+  if (fraction < 1 && rounded === 100) return '> 99.99 %';
+  if (fraction > 0 && rounded === 0) return '< 0.01 %';
   return `${rounded} %`;
 }
 
@@ -211,12 +215,12 @@ export const notes = {
 } as const;
 
 /** Formats a count with its noun: `1 decision`, `7 decisions`. */
-export function pluralize(count: number, what: string): string {
-  return `${formatCount(count)} ${what}${count === 1 ? '' : 's'}`;
+export function pluralize(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /** The reason why a check ended early. */
-export const describeStopReason = {
+export const stopReasonText = {
   interrupt: 'it was interrupted',
   seconds: 'the time limit was reached',
   memory: 'it ran out of memory',

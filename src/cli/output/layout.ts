@@ -26,14 +26,14 @@ const noBorders = {
  * stays as wide as its longest word where possible. A column that is empty in every row is omitted.
  */
 export function table(
-  wholeHead: readonly string[] | undefined,
-  wholeRows: readonly (readonly string[])[],
+  fullHead: readonly string[] | undefined,
+  fullRows: readonly (readonly string[])[],
   { width, hasColour }: Pick<Io, 'width' | 'hasColour'>,
 ): string {
   const hasContent = (_: string, column: number): boolean =>
-    wholeRows.some((row) => (row[column] ?? '') !== '');
-  const head = wholeHead?.filter(hasContent);
-  const rows = wholeRows.map((row) => row.filter(hasContent));
+    fullRows.some((row) => (row[column] ?? '') !== '');
+  const head = fullHead?.filter(hasContent);
+  const rows = fullRows.map((row) => row.filter(hasContent));
   const all = head === undefined ? rows : [head, ...rows];
   const columns = Math.max(0, ...all.map((row) => row.length));
   if (columns === 0) return '';
@@ -71,15 +71,15 @@ function fitColumnWidths(
     );
   const widths = widest((text) => plainLength(text));
   const longestWords = widest((text) => Math.max(...text.split(' ').map(plainLength)));
-  const room = Math.max(columns, width - columnGap * (columns - 1));
+  const availableWidth = Math.max(columns, width - columnGap * (columns - 1));
   const total = (): number => widths.reduce((sum, one) => sum + one, 0);
-  const narrow = (floor: (column: number) => number): void => {
-    while (total() > room) {
-      const candidates = widths.map((one, column) => (one > floor(column) ? one : 0));
-      const most = Math.max(...candidates);
-      if (most === 0) return;
-      const column = candidates.indexOf(most);
-      widths[column] = most - 1;
+  const narrow = (minWidthOf: (column: number) => number): void => {
+    while (total() > availableWidth) {
+      const candidates = widths.map((one, column) => (one > minWidthOf(column) ? one : 0));
+      const maxWidth = Math.max(...candidates);
+      if (maxWidth === 0) return;
+      const column = candidates.indexOf(maxWidth);
+      widths[column] = maxWidth - 1;
     }
   };
   narrow((column) => longestWords[column] ?? 1);
@@ -102,8 +102,8 @@ function breakLongWords(text: string, width: number | undefined): string {
 function splitWord(word: string, width: number): readonly string[] {
   if (word.length <= width) return [word];
   const sign = Math.max(...['@', ':', '/', '-'].map((one) => word.lastIndexOf(one, width - 1)));
-  const cut = sign > 0 ? sign + 1 : width;
-  return [word.slice(0, cut), ...splitWord(word.slice(cut), width)];
+  const splitAt = sign > 0 ? sign + 1 : width;
+  return [word.slice(0, splitAt), ...splitWord(word.slice(splitAt), width)];
 }
 
 /** A non-breaking space for {@link wrapText}: `crashes <= 1` stays on one line. */
@@ -113,15 +113,15 @@ export const nonBreakingSpace = '\u00a0';
 export function wrapText(text: string, width: number, indent = 0, hanging = 0): string {
   const lines: string[] = [];
   let line = ' '.repeat(indent);
-  let empty = true;
+  let isLineEmpty = true;
   for (const word of text.split(' ')) {
-    if (!empty && plainLength(line) + 1 + plainLength(word) > width) {
+    if (!isLineEmpty && plainLength(line) + 1 + plainLength(word) > width) {
       lines.push(line);
       line = ' '.repeat(indent + hanging);
-      empty = true;
+      isLineEmpty = true;
     }
-    line += empty ? word : ` ${word}`;
-    empty = false;
+    line += isLineEmpty ? word : ` ${word}`;
+    isLineEmpty = false;
   }
   lines.push(line);
   return `${lines.join('\n').replaceAll(nonBreakingSpace, ' ')}\n`;

@@ -102,11 +102,11 @@ const notComparedMessage =
 function headerLines(many: ManyRuns, { width, hasColour }: Io): readonly string[] {
   const { system, scenario, parameters, seed, preset, faults } = many;
   const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
-  const drawn = preset === undefined ? '' : `, faults ${preset}`;
+  const presetNote = preset === undefined ? '' : `, faults ${preset}`;
   const set = formatSettings(parameters);
   return [
     wrapText(
-      `${system}${scenarioNote}, seeds ${seed}/1 to ${seed}/${many.asked}${drawn}${set === '' ? '' : `, ${set}`}`,
+      `${system}${scenarioNote}, seeds ${seed}/1 to ${seed}/${many.asked}${presetNote}${set === '' ? '' : `, ${set}`}`,
       width,
       0,
       2,
@@ -125,12 +125,12 @@ export function describeManyVerdict({
   violations,
   figures,
 }: ManyRuns): string {
-  const stopped = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
+  const stopNote = runs < asked ? `; stopped, ${formatCount(asked)} were requested` : '';
   switch (verdict) {
     case 'holds':
       return heldInRunsMessage(properties, runs, requestTotals(figures));
     case 'violated':
-      return `violated in ${describeRunCount(runs)}: ${violations.map(({ property }) => property).join(', ')}${stopped}`;
+      return `violated in ${describeRunCount(runs)}: ${violations.map(({ property }) => property).join(', ')}${stopNote}`;
     case 'unknown':
       if (runs === 0)
         return 'unknown: stopped too early; runs are aggregated in batches, and no batch was complete';
@@ -165,20 +165,24 @@ function outcomeTable(
   { outcomes, properties, reasons, unreached, runs }: ManyRuns,
   io: Io,
 ): string {
-  const isCutShort = properties.some(
+  const isIncomplete = properties.some(
     ({ kind, verdict }) => kind !== 'linearizable' && verdict === 'violated',
   );
   const rows = Object.entries(outcomes)
     .filter(([, { count }]) => count > 0)
     .map(([outcome, share]) => [outcome, ...shareCells(share)]);
-  const known = Object.entries(reasons).sort(([, a], [, b]) => b - a);
-  const visible = known.slice(0, maxReasons).map(([reason, count]) => `- ${count}: ${reason}`);
-  const more = known.length - visible.length;
+  const sortedReasons = Object.entries(reasons).sort(([, a], [, b]) => b - a);
+  const visible = sortedReasons
+    .slice(0, maxReasons)
+    .map(([reason, count]) => `- ${count}: ${reason}`);
+  const hiddenCount = sortedReasons.length - visible.length;
   return [
     table(['outcome', 'runs', 'share', 'interval'], rows, io),
     ...visible.map((line) => wrapText(line, io.width, 2, 2)),
-    more > 0 ? `  - and for ${pluralize(more, 'more reason')} (--json has all)\n` : '',
-    isCutShort && outcomes.unknown.count > 0
+    hiddenCount > 0
+      ? `  - and for ${pluralize(hiddenCount, 'more reason')} (--json has all)\n`
+      : '',
+    isIncomplete && outcomes.unknown.count > 0
       ? wrapText(
           'A run ends at its first violation; what would have come later is unknown.',
           io.width,

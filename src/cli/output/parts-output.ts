@@ -29,8 +29,8 @@ export function partsJson(summary: ManyRuns, { shard, folder, ...blocks }: Compl
   };
 }
 
-export function partsText(summary: ManyRuns, done: CompletedBlocks, io: Io): string {
-  const { shard, folder, blocks, found, made } = done;
+export function partsText(summary: ManyRuns, completed: CompletedBlocks, io: Io): string {
+  const { shard, folder, blocks, found, made } = completed;
   const { width, hasColour, calledAs } = io;
   const left = blocks - found - made;
   return [
@@ -48,7 +48,7 @@ export function partsText(summary: ManyRuns, done: CompletedBlocks, io: Io): str
 /** Lists the missing blocks as ranges: `3 of 200 blocks are missing: 17, 30 to 31; ...` */
 export function describeMissingBlocks(
   missing: readonly number[],
-  of: number,
+  total: number,
   folder: string,
 ): string {
   const ranges: [number, number][] = [];
@@ -60,9 +60,9 @@ export function describeMissingBlocks(
   const formatted = ranges
     .slice(0, 5)
     .map(([from, to]) => (from === to ? `${from}` : `${from} to ${to}`));
-  const more = ranges.length > formatted.length ? ' and more' : '';
+  const overflowNote = ranges.length > formatted.length ? ' and more' : '';
   return (
-    `${formatCount(missing.length)} of ${pluralize(of, 'block')} are missing in ${folder} ` +
-    `(${formatted.join(', ')}${more}); repeat the same \`run\` commands to compute them`
+    `${formatCount(missing.length)} of ${pluralize(total, 'block')} are missing in ${folder} ` +
+    `(${formatted.join(', ')}${overflowNote}); repeat the same \`run\` commands to compute them`
   );
 }

@@ -5,8 +5,8 @@ import type { Io } from '../io.ts';
 import { formatCount } from './formatting.ts';
 
 export interface StatusLine {
-  /** Shows the text, at most once a second unless `isNews` is true. */
-  show(text: () => string, isNews?: boolean): void;
+  /** Shows the text, at most once a second unless `isForced` is true. */
+  show(text: () => string, isForced?: boolean): void;
   /** Removes an unfinished line. */
   end(): void;
 }
@@ -17,9 +17,9 @@ export function statusLine(io: Io, json: boolean): StatusLine {
   let shownAt = performance.now();
   let isOpen = false;
   return {
-    show(text, isNews = false) {
+    show(text, isForced = false) {
       const now = performance.now();
-      if (isQuiet || (!isNews && now - shownAt < 1000)) return;
+      if (isQuiet || (!isForced && now - shownAt < 1000)) return;
       shownAt = now;
       if (io.isLive) {
         io.err(`\r\u001b[K${text().slice(0, Math.max(10, io.width - 1))}`);
@@ -44,26 +44,26 @@ interface TaskProgress {
 export function taskProgressLine(
   io: Io,
   json: boolean,
-): { readonly show: (work: TaskProgress) => void; readonly end: () => void } {
+): { readonly show: (task: TaskProgress) => void; readonly end: () => void } {
   const line = statusLine(io, json);
-  const began = performance.now();
+  const startedAt = performance.now();
   const everyMs = io.isLive ? 1000 : 10_000;
   let [last, shownAt] = [undefined as TaskProgress | undefined, Number.NEGATIVE_INFINITY];
-  const show = (work: TaskProgress): void => {
-    const isNews = work.what !== last?.what && io.isLive;
-    last = work;
+  const show = (task: TaskProgress): void => {
+    const isForced = task.what !== last?.what && io.isLive;
+    last = task;
     const now = performance.now();
-    if (!isNews && now - shownAt < everyMs) return;
+    if (!isForced && now - shownAt < everyMs) return;
     shownAt = now;
-    line.show(() => formatTaskProgress(work, (now - began) / 1000), true);
+    line.show(() => formatTaskProgress(task, (now - startedAt) / 1000), true);
   };
   // Worker threads may make progress while this thread is idle.
-  const ticking = setInterval(() => last !== undefined && show(last), everyMs);
-  ticking.unref();
+  const timer = setInterval(() => last !== undefined && show(last), everyMs);
+  timer.unref();
   return {
     show,
     end() {
-      clearInterval(ticking);
+      clearInterval(timer);
       line.end();
     },
   };
@@ -71,11 +71,11 @@ export function taskProgressLine(
 
 /** Formats a progress line: `[###-------] 31 %, about 2 min left: faults of Paxos Commit` */
 export function formatTaskProgress({ what, done, of }: TaskProgress, seconds: number): string {
-  const share = done / of;
+  const fraction = done / of;
   // An estimate from the first few percent is unreliable, unless they took long.
-  const isUnknown = share === 0 || seconds < (share < 0.05 ? 30 : 10);
-  const left = isUnknown ? undefined : (seconds * (1 - share)) / share;
-  return `${progressBar(share)}${left === undefined ? '' : `, ${formatDuration(left)} left`}: ${what}`;
+  const isUnknown = fraction === 0 || seconds < (fraction < 0.05 ? 30 : 10);
+  const left = isUnknown ? undefined : (seconds * (1 - fraction)) / fraction;
+  return `${progressBar(fraction)}${left === undefined ? '' : `, ${formatDuration(left)} left`}: ${what}`;
 }
 
 function formatDuration(seconds: number): string {
@@ -97,7 +97,7 @@ export function checkProgress(
 }
 
 /** A progress bar: `[#####-----] 50 %`. */
-export function progressBar(share: number): string {
-  const full = Math.min(10, Math.round(share * 10));
-  return `[${'#'.repeat(full)}${'-'.repeat(10 - full)}] ${Math.min(100, Math.round(share * 100))} %`;
+export function progressBar(fraction: number): string {
+  const filledCells = Math.min(10, Math.round(fraction * 10));
+  return `[${'#'.repeat(filledCells)}${'-'.repeat(10 - filledCells)}] ${Math.min(100, Math.round(fraction * 100))} %`;
 }

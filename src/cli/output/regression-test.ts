@@ -66,7 +66,7 @@ function subjectOf(
   readonly imports: readonly string[];
   readonly system?: string;
 } {
-  const core = (...names: readonly string[]) =>
+  const coreImport = (...names: readonly string[]) =>
     names.length === 0 ? [] : [`import { ${names.join(', ')} } from 'counterpoint';`];
   if (isWorkflowFile(typed)) {
     const path = modulePath(typed).replace(/#.*$/, '');
@@ -74,7 +74,7 @@ function subjectOf(
     return {
       imports: [
         `import { readFileSync } from 'node:fs';`,
-        ...core(...functions),
+        ...coreImport(...functions),
         `import { readWorkflow, workflowSystem } from 'counterpoint/workflows';`,
       ],
       system: [
@@ -86,13 +86,13 @@ function subjectOf(
   if (isModule)
     return {
       imports: [
-        ...core(...functions),
+        ...coreImport(...functions),
         `import { system } from ${stringLiteral(modulePath(typed))};`,
       ],
     };
   return {
     imports: [
-      ...core('type AnySystem', ...functions),
+      ...coreImport('type AnySystem', ...functions),
       `import { builtInSystem } from 'counterpoint/patterns';`,
     ],
     system: `const system = builtInSystem(${stringLiteral(typed)}) as AnySystem;`,
@@ -100,8 +100,8 @@ function subjectOf(
 }
 
 /** The path as it is imported from a file in the same folder as the module. */
-function modulePath(typed: string): string {
-  return `./${typed.split(/[/\\]/).at(-1) ?? typed}`;
+function modulePath(specifier: string): string {
+  return `./${specifier.split(/[/\\]/).at(-1) ?? specifier}`;
 }
 
 function stringLiteral(text: string): string {

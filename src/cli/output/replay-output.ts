@@ -53,12 +53,12 @@ export function replayText(
   path: string,
   file: RunFile,
   { system, verdict, sentence, replay, note, corrected }: ReplayResult,
-  given: { readonly against?: string; readonly story?: boolean },
+  flags: { readonly against?: string; readonly story?: boolean },
   io: Io,
 ): string {
   const { width, hasColour, calledAs } = io;
   const args = ['replay', path];
-  if (given.against !== undefined) args.push('--against', given.against);
+  if (flags.against !== undefined) args.push('--against', flags.against);
   const all = pluralize(file.decisions.length, 'decision');
   const divergesAt = corrected?.divergesAt ?? null;
   const parts = [
@@ -80,7 +80,7 @@ export function replayText(
     );
   if (corrected !== undefined)
     parts.push('\n', recordedText(file, corrected.recordedVerdict, divergesAt, io));
-  if (given.story === true && replay !== undefined) {
+  if (flags.story === true && replay !== undefined) {
     if (divergesAt !== null) parts.push('\nWith the current code, up to the divergence:\n');
     parts.push(`\n${story(replay, { width })}`);
   }

@@ -11,9 +11,9 @@ export interface ReplayVerdict {
   readonly sentence: string;
 }
 
-const verdictWith = (verdict: Verdict, why: string): ReplayVerdict => ({
+const verdictWith = (verdict: Verdict, reason: string): ReplayVerdict => ({
   verdict,
-  sentence: `${verdict}: ${why}`,
+  sentence: `${verdict}: ${reason}`,
 });
 
 export const cannotReplay = verdictWith('unknown', 'the current code cannot reproduce this run');

@@ -34,21 +34,21 @@ export function compareRuns(
     same,
     here: here ?? null,
     there: there ?? null,
-    nodes: nodes.map(({ node, here: one, there: another }) => ({
+    nodes: nodes.map(({ node, here: one, there: otherState }) => ({
       node,
       here: one,
-      there: another,
+      there: otherState,
     })),
   };
   const text = (width: number): string => {
-    const step = (of: string, label: string | undefined): string =>
-      wrapText(`${of}: ${label ?? 'the run has ended'}`, width, 2, 4);
+    const step = (runName: string, label: string | undefined): string =>
+      wrapText(`${runName}: ${label ?? 'the run has ended'}`, width, 2, 4);
     const parts = ['\n', wrapText(`Against ${other}: ${sentence}`, width)];
     if (here !== undefined || there !== undefined)
       parts.push(wrapText(`Step ${same + 1}`, width), step(name, here), step(other, there));
     if (nodes.length === 0) parts.push(wrapText('Every node ends in the same state.', width));
     else {
-      const rows = nodes.map(({ node, here: one, there: another }) => [node, one, another]);
+      const rows = nodes.map(({ node, here: one, there: otherState }) => [node, one, otherState]);
       const style = { width, hasColour: false };
       parts.push('\n', table(['at the end', name, other], rows, style));
     }

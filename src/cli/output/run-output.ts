@@ -27,9 +27,9 @@ import { describeRunVerdict, violatedNames } from './run-verdict.ts';
 import { describeUnstarted } from './unstarted.ts';
 
 /** The JSON output of `run --json`. */
-export function runJson(done: Run, settings: PresetSettings | undefined) {
-  const { system, scenario, parameters, seed, faults, verdict, outcome, reason } = done;
-  const { properties, metrics, digest, virtualMs } = done;
+export function runJson(result: Run, settings: PresetSettings | undefined) {
+  const { system, scenario, parameters, seed, faults, verdict, outcome, reason } = result;
+  const { properties, metrics, digest, virtualMs } = result;
   return {
     system,
     scenario: scenario ?? null,
@@ -59,34 +59,34 @@ interface OutputOptions {
   readonly alerts?: readonly FiredAlert[] | undefined;
 }
 
-export function runText(done: Run, output: OutputOptions, io: Io): string {
+export function runText(result: Run, output: OutputOptions, io: Io): string {
   const { system, command, settings, told, trace } = output;
   const { width, hasColour } = io;
-  const isViolated = violatedNames(done.properties).length > 0;
-  const unstarted = isViolated ? undefined : describeUnstarted(done);
+  const isViolated = violatedNames(result.properties).length > 0;
+  const unstarted = isViolated ? undefined : describeUnstarted(result);
   const parts = [
     `${paint('dim', command, hasColour)}\n\n`,
-    wrapText(describeRunSetup(done), width, 0, 2),
+    wrapText(describeRunSetup(result), width, 0, 2),
     ...settingLines(settings).map((line) => wrapText(`- ${line}`, width, 2, 2)),
-    ...done.faults.map((fault) => wrapText(`- ${faultClause(fault)}`, width, 2, 2)),
+    ...result.faults.map((fault) => wrapText(`- ${faultClause(fault)}`, width, 2, 2)),
     '\n',
-    wrapText(paintVerdict(done.verdict, describeRunVerdict(done), hasColour), width),
+    wrapText(paintVerdict(result.verdict, describeRunVerdict(result), hasColour), width),
     // A violation stops the run early, so there is no outcome to report.
     isViolated
       ? ''
       : wrapText(
-          describeOutcome(done.outcome, done.reason, done.end, done.metrics.operations),
+          describeOutcome(result.outcome, result.reason, result.end, result.metrics.operations),
           width,
         ),
     unstarted === undefined ? '' : wrapText(unstarted, width),
     '\n',
     told === undefined ? '' : `${told}\n`,
-    propertyTable(done.properties, io),
-    notEvaluatedNote(system, done.properties, width),
+    propertyTable(result.properties, io),
+    notEvaluatedNote(system, result.properties, width),
     '\n',
-    table(undefined, metricRows(done, output.alerts), io),
+    table(undefined, metricRows(result, output.alerts), io),
   ];
-  if (trace !== undefined || done.verdict === 'violated')
+  if (trace !== undefined || result.verdict === 'violated')
     parts.push('\n', inspectionHints({ file: trace, command }, io));
   return parts.join('');
 }
@@ -129,9 +129,9 @@ function metricRows(
   if (crashes > 0) rows.push(['crashes', `${crashes}, with ${pluralize(restarts, 'restart')}`]);
   const { arrived, invoked, returned, attempts, latency, wait } = operations;
   if (arrived > 0) {
-    const more = attempts > invoked ? `, in ${pluralize(attempts, 'attempt')}` : '';
+    const attemptsNote = attempts > invoked ? `, in ${pluralize(attempts, 'attempt')}` : '';
     const unstarted = arrived > invoked ? `, ${arrived - invoked} not started yet` : '';
-    rows.push(['operations', `${returned} of ${arrived} returned${more}${unstarted}`]);
+    rows.push(['operations', `${returned} of ${arrived} returned${attemptsNote}${unstarted}`]);
   }
   if (operations.degraded > 0) rows.push(['', `${operations.degraded} degraded`]);
   if (operations.errors > 0) rows.push(['', `${operations.errors} failed`]);
@@ -151,29 +151,29 @@ function metricRows(
   if (inRequests !== null && everyClient !== null) {
     // No request can be overdue in a run that is shorter than the deadline.
     const isTooShort = returned < arrived && virtualMs <= answerWithinMs;
-    const served = isTooShort
+    const availabilityText = isTooShort
       ? 'the run ended too early to measure how long clients wait'
       : `all clients served ${percent(everyClient)} of the time`;
     rows.push([
       'availability',
       `${percent(inRequests)} of the operations completed within ${milliseconds(answerWithinMs)}; ` +
-        `${served}${outcome === 'blocked' ? '; blocked nodes are not counted here' : ''}`,
+        `${availabilityText}${outcome === 'blocked' ? '; blocked nodes are not counted here' : ''}`,
     ]);
   }
   for (const [name, { open, ...durations }] of Object.entries(spans)) {
     if (durations.count === 0) continue;
-    const unended = open === 0 ? '' : `, ${open} of ${durations.count} unfinished`;
-    rows.push([`time ${name}`, `${describeDurations(durations)}${unended}`]);
+    const unfinishedNote = open === 0 ? '' : `, ${open} of ${durations.count} unfinished`;
+    rows.push([`time ${name}`, `${describeDurations(durations)}${unfinishedNote}`]);
   }
   if (alerts !== undefined) rows.push(...alertRows(alerts));
   rows.push(['virtual time', milliseconds(virtualMs)], ['digest', digest]);
   return rows;
 }
 
-/** The JSON output of a crash table. `complete` is false if Ctrl-C came before all `of` rows were computed. */
-export function crashTableJson(undisturbed: Run, crashes: readonly CrashRow[], of: number) {
-  const { system, scenario, parameters, seed } = undisturbed;
-  const complete = crashes.length === of;
+/** The JSON output of a crash table. `complete` is false if Ctrl-C came before all `total` rows were computed. */
+export function crashTableJson(baseline: Run, crashes: readonly CrashRow[], total: number) {
+  const { system, scenario, parameters, seed } = baseline;
+  const complete = crashes.length === total;
   return { system, scenario: scenario ?? null, parameters, seed, complete, crashes };
 }
 
@@ -187,7 +187,7 @@ interface CrashTableDetails {
 
 /** The table of `--crash NODE` and `--crash all`: the outcome of a crash at each point. */
 export function crashTableText(
-  undisturbed: Run,
+  baseline: Run,
   rows: readonly CrashRow[],
   { command, of, commandFor }: CrashTableDetails,
   io: Io,
@@ -197,22 +197,22 @@ export function crashTableText(
     rows.find(({ verdict }) => verdict === 'violated') ??
     rows.find(({ outcome }) => outcome !== 'recovered') ??
     rows[0];
-  const back = rows.find(({ forMs }) => forMs !== null)?.forMs ?? 0;
+  const downtimeMs = rows.find(({ forMs }) => forMs !== null)?.forMs ?? 0;
   const points = new Map<string, CrashRow[]>();
   for (const row of rows) {
     const point = formatCrashPoint(row);
     points.set(point, [...(points.get(point) ?? []), row]);
   }
-  const body = [...points].map(([point, [stays, returns]]) => [
+  const body = [...points].map(([point, [withoutRestart, withRestart]]) => [
     point,
-    describeEnding(stays, hasColour),
-    describeEnding(returns, hasColour),
+    describeEnding(withoutRestart, hasColour),
+    describeEnding(withRestart, hasColour),
   ]);
   return [
     `${paint('dim', command, hasColour)}\n\n`,
-    wrapText(`${describeRunSetup(undisturbed)}: what if it crashes right here?`, width, 0, 2),
+    wrapText(`${describeRunSetup(baseline)}: what if it crashes right here?`, width, 0, 2),
     '\n',
-    table(['dies', 'and stays down', `and restarts after ${milliseconds(back)}`], body, io),
+    table(['dies', 'and stays down', `and restarts after ${milliseconds(downtimeMs)}`], body, io),
     '\n',
     ...reasonLines(rows).map((line) => wrapText(line, width, 0, 2)),
     rows.length === of
@@ -235,8 +235,8 @@ function describeEnding(row: CrashRow | undefined, hasColour: boolean): string {
   if (row === undefined) return 'no data';
   const outcome = row.verdict === 'violated' && row.outcome !== 'stuck' ? 'violated' : row.outcome;
   const spans = Object.entries(row.longestMs).flatMap(([name, longestMs]) => {
-    const open = row.openSpans[name] ?? 0;
-    if (open > 0) return [`${name} unfinished on ${open}`];
+    const openCount = row.openSpans[name] ?? 0;
+    if (openCount > 0) return [`${name} unfinished on ${openCount}`];
     return longestMs === 0 ? [] : [`${name} ${milliseconds(longestMs)}`];
   });
   return [paintVerdict(row.verdict, outcome, hasColour), ...spans].join(', ');
@@ -248,12 +248,12 @@ const maxUnknownReasons = 3;
 /** Lists each violation, and each reason for a blocked or unknown outcome, with its number of runs. */
 function reasonLines(rows: readonly CrashRow[]): readonly string[] {
   const summarize = (kind: string, all: readonly string[]): readonly string[] =>
-    [...new Set(all)].map((what) => {
-      const count = all.filter((one) => one === what).length;
-      return `${kind} (${count} of ${rows.length} runs): ${what}`;
+    [...new Set(all)].map((message) => {
+      const count = all.filter((one) => one === message).length;
+      return `${kind} (${count} of ${rows.length} runs): ${message}`;
     });
-  const of = (kind: Outcome, among = rows): readonly string[] =>
-    among.flatMap(({ outcome, reason }) =>
+  const reasonsOf = (kind: Outcome, candidates = rows): readonly string[] =>
+    candidates.flatMap(({ outcome, reason }) =>
       outcome === kind ? (reason ?? 'for no reason given') : [],
     );
   return [
@@ -261,10 +261,10 @@ function reasonLines(rows: readonly CrashRow[]): readonly string[] {
       'violated',
       rows.flatMap(({ violated }) => violated),
     ),
-    ...summarize('blocked', of('blocked')),
+    ...summarize('blocked', reasonsOf('blocked')),
     ...summarize(
       'unknown',
-      of(
+      reasonsOf(
         'unknown',
         rows.filter(({ verdict }) => verdict !== 'violated'),
       ),

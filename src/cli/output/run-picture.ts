@@ -5,17 +5,17 @@ import { code, page, paragraph, scrolling, storyMarkup } from '../../reports/pag
 import type { Run } from '../../simulator/options.ts';
 
 /** Renders a run as SVG or as an HTML page, depending on the file extension. `command` reproduces the run. */
-export function runPicture(done: Run, file: string, command: string): string {
-  const svg = spaceTimeSvg(done);
+export function runPicture(result: Run, file: string, command: string): string {
+  const svg = spaceTimeSvg(result);
   if (!/\.html?$/i.test(file)) return svg;
-  const title = `A run of ${done.system}`;
+  const title = `A run of ${result.system}`;
   return page(
     title,
     [
       `<h1>${escapeHtml(title)}</h1>`,
       scrolling(svg, title),
       paragraph(`Made by ${code(command)}.`, 'note'),
-      `<h2>The trace</h2>${storyMarkup(done)}`,
+      `<h2>The trace</h2>${storyMarkup(result)}`,
     ].join(''),
   );
 }

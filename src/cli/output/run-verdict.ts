@@ -24,15 +24,15 @@ export function nothingEvaluatedMessage(context: string): string {
 }
 
 export function describeRunVerdict({ verdict, properties, metrics }: Run): string {
-  const unanswered = (conjunction: string) => noResponseClause(metrics.operations, conjunction);
+  const noResponseNote = (conjunction: string) => noResponseClause(metrics.operations, conjunction);
   if (verdict === 'holds')
-    return `holds: no property was violated in this run${unanswered('but')}${unexercisedClause(properties)}`;
+    return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}`;
   if (verdict === 'unknown')
     return evaluatesNothing(properties)
-      ? nothingEvaluatedMessage(`in this run${unanswered('and')}`)
-      : `unknown: nothing was violated${unanswered('but')}, but not every property could be evaluated`;
+      ? nothingEvaluatedMessage(`in this run${noResponseNote('and')}`)
+      : `unknown: nothing was violated${noResponseNote('but')}, but not every property could be evaluated`;
   const violated = violatedNames(properties);
-  if (violated.length === 0) return `violated: the run is stuck${unanswered('and')}`;
+  if (violated.length === 0) return `violated: the run is stuck${noResponseNote('and')}`;
   // Linearizability is checked after the run has ended; any other violation ends the run at once.
   return properties.some((one) => one.verdict === 'violated' && one.kind !== 'linearizable')
     ? `violated in this run, which ends there: ${violated.join(', ')}`
@@ -49,8 +49,8 @@ export function heldInRunsMessage(
   runs: number,
   requests?: RequestCounts,
 ): string {
-  const unanswered = requests === undefined ? '' : noResponseClause(requests, 'but');
-  const caveats = `${unanswered}${unexercisedClause(properties)}`;
+  const noResponseNote = requests === undefined ? '' : noResponseClause(requests, 'but');
+  const caveats = `${noResponseNote}${unexercisedClause(properties)}`;
   return `holds: not violated in ${describeRunCount(runs)}${caveats || ', which proves nothing about other runs'}`;
 }
 
@@ -65,9 +65,9 @@ function noResponseClause(
   { arrived, returned, errors }: RequestCounts,
   conjunction: string,
 ): string {
-  const open = arrived - returned - errors;
-  return open > 0
-    ? `, ${conjunction} ${formatCount(open)} of ${pluralize(arrived, 'request')} got no response`
+  const pendingCount = arrived - returned - errors;
+  return pendingCount > 0
+    ? `, ${conjunction} ${formatCount(pendingCount)} of ${pluralize(arrived, 'request')} got no response`
     : '';
 }
 

@@ -25,9 +25,9 @@ export function smallerScopeHint(
     if (value === true) return `${name}=false`;
     return faultBounds.has(name) && value !== 0 ? `${name}=0` : [];
   });
-  const fewer = faults.length === 0 ? '' : `, or fewer faults (--scope ${faults.join(' ')})`;
-  const less = `A smaller configuration may finish: fewer nodes or operations${fewer}.`;
-  return `\n${wrapText(`${less} If it is still too large, use fuzz.`, width)}`;
+  const faultsHint = faults.length === 0 ? '' : `, or fewer faults (--scope ${faults.join(' ')})`;
+  const sizeHint = `A smaller configuration may finish: fewer nodes or operations${faultsHint}.`;
+  return `\n${wrapText(`${sizeHint} If it is still too large, use fuzz.`, width)}`;
 }
 
 /** The bounds of a scope that can be set to zero. */

@@ -47,11 +47,11 @@ function stageArguments({
 
 export function stagesText(
   { stages = [], sampling }: CheckResponse,
-  typed: string,
+  specifier: string,
   io: Io,
 ): string {
   const lines = stages.flatMap((stage, index) => {
-    const command = `${io.calledAs} ${shellCommand(['check', typed, ...stageArguments(stage)])}`;
+    const command = `${io.calledAs} ${shellCommand(['check', specifier, ...stageArguments(stage)])}`;
     return [
       wrapText(`${index + 1}. ${stageSummary(stage, io.hasColour)}`, io.width, 2, 5),
       `     ${paint('dim', command, io.hasColour)}\n`,
@@ -67,10 +67,10 @@ export function stagesText(
 function samplingSummary({ deviations, walks, reached, foundBy }: Sampling): string {
   if (foundBy !== undefined)
     return `The violation was found in the default configuration by ${foundBy === 'walks' ? 'a random walk' : 'a deviation-bounded search'}.`;
-  const bounded =
+  const deviationsClause =
     deviations === undefined
       ? ''
       : ` in any execution of ${deviations.steps} steps with at most ${pluralize(deviations.count, 'deviation')} from the normal schedule, nor`;
   const milestones = reached.length === 0 ? '' : ` These executions reach ${joinWithAnd(reached)}.`;
-  return `In the default configuration no safety property was violated${bounded} in ${pluralize(walks.count, 'random walk')} (${pluralize(walks.steps, 'step')}).${milestones} Sampling proves nothing; fuzz tries more.`;
+  return `In the default configuration no safety property was violated${deviationsClause} in ${pluralize(walks.count, 'random walk')} (${pluralize(walks.steps, 'step')}).${milestones} Sampling proves nothing; fuzz tries more.`;
 }

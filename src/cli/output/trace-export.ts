@@ -18,18 +18,18 @@ export interface TraceExport {
 /** Parses `--export FORMAT [FILE]`, and rejects two outputs on standard output. */
 export function traceExport(
   args: readonly string[],
-  given: { readonly json?: boolean; readonly story?: boolean },
+  flags: { readonly json?: boolean; readonly story?: boolean },
 ): TraceExport {
-  const [format = '', file, ...more] = args;
+  const [format = '', file, ...rest] = args;
   if (!isFormat(format))
     throw new UserError(
       `--export is "${format}"; it must be shiviz or mermaid (promela is a format of \`check\`)`,
     );
-  if (more.length > 0)
+  if (rest.length > 0)
     throw new UserError(
-      `--export ${format} takes one file but was given ${[file, ...more].join(' and ')}; put the system or run file before the options`,
+      `--export ${format} takes one file but was given ${[file, ...rest].join(' and ')}; put the system or run file before the options`,
     );
-  const other = (['json', 'story'] as const).find((one) => given[one] === true);
+  const other = (['json', 'story'] as const).find((one) => flags[one] === true);
   if (file === undefined && other !== undefined)
     throw new UserError(
       `--${other} and --export ${format} both write to standard output; give the export a file, as in --export ${format} run.txt`,

@@ -4,8 +4,8 @@ import { type AnySystem, type RunOptions, run, situationOf } from '../../index.t
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import { wrapText } from './layout.ts';
 
-export function unhandledWarning(unheard: readonly UnheardMessage[] = [], width: number): string {
-  const lines = unheard.map(({ from, to, type, suggestion }) =>
+export function unhandledWarning(unhandled: readonly UnheardMessage[] = [], width: number): string {
+  const lines = unhandled.map(({ from, to, type, suggestion }) =>
     wrapText(
       `Warning: ${from} sends ${type} to ${to}, and no state of ${to} has a transition for it, so it is ignored${suggestion || '.'}`,
       width,

@@ -28,7 +28,7 @@ export interface FindingsDetails {
 }
 
 /** Limits on the findings per rule and on the steps in the text output. `--json` is not truncated. */
-const [maxOfARule, maxSteps] = [10, 40];
+const [maxPerRule, maxSteps] = [10, 40];
 
 export function findingsText(
   report: WorkflowReport,
@@ -40,18 +40,20 @@ export function findingsText(
   const { command, longest, statesCompensations = false } = details;
   const { width, hasColour } = io;
   const seen = new Map<string, number>();
-  const shown = findings.filter(({ rule }) => {
+  const visible = findings.filter(({ rule }) => {
     seen.set(rule, (seen.get(rule) ?? 0) + 1);
-    return (seen.get(rule) as number) <= maxOfARule;
+    return (seen.get(rule) as number) <= maxPerRule;
   });
-  const pairs = Object.entries(undoing).map(([task, undo]) => `${undo} undoes ${task}`);
+  const pairs = Object.entries(undoing).map(
+    ([task, compensation]) => `${compensation} undoes ${task}`,
+  );
   const listed =
     pairs.length > maxSteps
       ? [...pairs.slice(0, maxSteps), `${pairs.length - maxSteps} more`]
       : pairs;
   const sentences = [
-    shown.length < findings.length &&
-      `${pluralize(findings.length - shown.length, 'more finding')} of the same rules; --json lists all.`,
+    visible.length < findings.length &&
+      `${pluralize(findings.length - visible.length, 'more finding')} of the same rules; --json lists all.`,
     longest !== undefined && describeLongestTime(longest),
     pairs.length > 0 &&
       (statesCompensations
@@ -72,7 +74,7 @@ export function findingsText(
         : 'Nothing found so far.';
   return [
     `${paint('dim', command, hasColour)}\n\n${verdict}\n\n`,
-    ...shown.map((one) => findingText(one, report.file, io)),
+    ...visible.map((one) => findingText(one, report.file, io)),
     ...sentences.map((one) => (one === false ? '' : wrapText(one, width))),
     closingText(results, details, io),
   ].join('');
@@ -88,10 +90,10 @@ const severityCounts = (findings: readonly Finding[]): string =>
 /** Formats the heading of a finding like a compiler diagnostic, which terminals and editors turn into a link. */
 function headText(finding: Finding, file: string, io: Io): string {
   const { location, severity, rule } = finding;
-  const place =
+  const position =
     location === undefined ? file : `${location.file}:${location.line}:${location.column}`;
   const level = severity === 'error' ? paint('red', severity, io.hasColour) : severity;
-  return `${place}: ${level} [${rule}]\n${wrapText(sentenceOf(finding), io.width, 2)}`;
+  return `${position}: ${level} [${rule}]\n${wrapText(sentenceOf(finding), io.width, 2)}`;
 }
 
 function findingText(finding: Finding, file: string, io: Io): string {
@@ -116,11 +118,11 @@ export function folderText(results: WorkflowResults, details: FindingsDetails, i
   const { reports } = results;
   const { width, hasColour, calledAs } = io;
   const withFindings = reports.filter(({ findings }) => findings.length > 0);
-  const shown = findingKinds.filter(({ kind }) => reports.some((one) => countOf(one, kind) > 0));
+  const visible = findingKinds.filter(({ kind }) => reports.some((one) => countOf(one, kind) > 0));
   const nameOf = shortNames(reports);
   const rows = withFindings.map((one) => [
     nameOf(one),
-    ...shown.map(({ kind }) => String(countOf(one, kind) || '')),
+    ...visible.map(({ kind }) => String(countOf(one, kind) || '')),
   ]);
   const failing = reports.flatMap(({ file, findings }) =>
     findings.filter((one) => fails(one, details.failOn)).map((one) => headText(one, file, io)),
@@ -128,21 +130,23 @@ export function folderText(results: WorkflowResults, details: FindingsDetails, i
   const [worst] = withFindings;
   const others = reports.length - withFindings.length;
   const unfinished = describeIncomplete(reports);
-  const nothing = unfinished === undefined ? 'Nothing found' : 'Nothing found so far';
+  const noFindingsText = unfinished === undefined ? 'Nothing found' : 'Nothing found so far';
   const all = reports.flatMap(({ findings }) => findings);
   return [
     `${paint('dim', details.command, hasColour)}\n\n`,
     failing.length === 0 ? '' : `${failing.join('')}\n`,
     ...summaryOf(reports).map((one) => wrapText(`${one}.`, width)),
     worst !== undefined
-      ? `\n${table(['workflow', ...shown.map(({ kind }) => kind)], rows, io)}\n${severityCounts(all)}.\n`
+      ? `\n${table(['workflow', ...visible.map(({ kind }) => kind)], rows, io)}\n${severityCounts(all)}.\n`
       : wrapText(
           reports.length === 0
             ? 'No workflow was analysed.'
-            : `${nothing} in ${pluralize(reports.length, 'workflow')}.`,
+            : `${noFindingsText} in ${pluralize(reports.length, 'workflow')}.`,
           width,
         ),
-    worst !== undefined && others > 0 ? wrapText(`${nothing} in the other ${others}.`, width) : '',
+    worst !== undefined && others > 0
+      ? wrapText(`${noFindingsText} in the other ${others}.`, width)
+      : '',
     unfinished === undefined ? '' : wrapText(`${unfinished}.`, width),
     closingText(results, details, io),
     reports[0] === undefined
@@ -193,7 +197,7 @@ export function executionText(
       event.stateName ?? '',
       event.error ?? '',
     ]);
-  const ending = {
+  const outcomeText = {
     SUCCEEDED: `It succeeds after ${durationMs / 1000} s with ${JSON.stringify(output)}`,
     FAILED: `It fails after ${durationMs / 1000} s: ${error ?? 'no error name'}${cause === undefined ? '' : `, ${cause}`}`,
     TIMED_OUT: `Its time limit ends it after ${durationMs / 1000} s`,
@@ -202,6 +206,6 @@ export function executionText(
   return [
     `${paint('dim', command, io.hasColour)}\n\n`,
     table(['time', 'event', 'state', 'error'], rows, io),
-    `\n${wrapText(`${ending}.`, io.width)}`,
+    `\n${wrapText(`${outcomeText}.`, io.width)}`,
   ].join('');
 }

@@ -42,22 +42,22 @@ const cpuPollIntervalMs = 10;
  */
 export async function checkIfSmall(
   request: CheckRequest,
-  named: NamedSystem,
+  subject: NamedSystem,
 ): Promise<CheckResponse | undefined> {
-  const began = process.cpuUsage();
+  const startUsage = process.cpuUsage();
   let isLarge = false;
-  let lookedAt = 0;
-  const watch = (): boolean => {
+  let polledAt = 0;
+  const shouldStop = (): boolean => {
     // Reading the CPU time costs as much as several steps of the search.
     const now = performance.now();
-    if (now - lookedAt < cpuPollIntervalMs) return isLarge;
-    lookedAt = now;
-    const { user, system } = process.cpuUsage(began);
+    if (now - polledAt < cpuPollIntervalMs) return isLarge;
+    polledAt = now;
+    const { user, system } = process.cpuUsage(startUsage);
     isLarge = user + system > smallCheckMs * 1000;
     return isLarge;
   };
   try {
-    const response = await executeCheck(request, watch, { named });
+    const response = await executeCheck(request, shouldStop, { named: subject });
     return isLarge ? undefined : response;
   } catch (error) {
     if (error instanceof Error && isOutOfMemory(error)) return undefined;
@@ -71,20 +71,20 @@ export async function checkInThread(
   hooks: Hooks,
 ): Promise<CheckResponse | { readonly memorySpentAt: Progress }> {
   const stop = new Int32Array(new SharedArrayBuffer(4));
-  const ignore = hooks.onInterrupt(() => Atomics.store(stop, 0, 1));
+  const unsubscribe = hooks.onInterrupt(() => Atomics.store(stop, 0, 1));
   const workerData = { request, stop };
   const worker = new Worker(threadEntry('check-worker'), { workerData });
   let last: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
   try {
     return await new Promise((resolve, reject) => {
-      worker.on('message', (said: WorkerMessage) => {
-        if (said.kind === 'progress') {
-          last = said.progress;
+      worker.on('message', (message: WorkerMessage) => {
+        if (message.kind === 'progress') {
+          last = message.progress;
           hooks.progress(last);
-        } else if (said.kind === 'stage') hooks.stage?.(said.stage);
-        else if (said.kind === 'done') resolve(said.answer);
-        else if (isOutOfMemory(said.error)) resolve({ memorySpentAt: last });
-        else reject(said.isUsageError ? new UserError(said.error.message) : said.error);
+        } else if (message.kind === 'stage') hooks.stage?.(message.stage);
+        else if (message.kind === 'done') resolve(message.answer);
+        else if (isOutOfMemory(message.error)) resolve({ memorySpentAt: last });
+        else reject(message.isUsageError ? new UserError(message.error.message) : message.error);
       });
       worker.on('error', (error: Error) => {
         if (isOutOfMemory(error)) resolve({ memorySpentAt: last });
@@ -93,7 +93,7 @@ export async function checkInThread(
       worker.on('exit', (code) => reject(new Error(`the checking thread ended with code ${code}`)));
     });
   } finally {
-    ignore();
+    unsubscribe();
     await worker.terminate();
   }
 }

@@ -9,7 +9,7 @@ const { request, stop } = workerData as {
   readonly request: CheckRequest;
   readonly stop: Int32Array;
 };
-const post = (said: WorkerMessage): void => parentPort?.postMessage(said);
+const post = (message: WorkerMessage): void => parentPort?.postMessage(message);
 const progressIntervalMs = 200;
 let lastReportAt = 0;
 
@@ -29,6 +29,6 @@ executeCheck(request, onProgress, {
   threads,
   onStage: (stage) => post({ kind: 'stage', stage }),
 }).then(
-  (done) => post({ kind: 'done', answer: done }),
+  (response) => post({ kind: 'done', answer: response }),
   (error: unknown) => post(serializeError(error)),
 );

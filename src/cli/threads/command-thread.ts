@@ -4,7 +4,7 @@
  */
 import { Worker } from 'node:worker_threads';
 import type { ExitCode, Io } from '../io.ts';
-import { describeStopReason } from '../output/formatting.ts';
+import { stopReasonText } from '../output/formatting.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
 import { threadEntry } from './thread-entry.ts';
 
@@ -24,18 +24,24 @@ export type CommandMessage =
 /** Returns the command's exit code, or 3 (unknown) after Ctrl-C or when it runs out of memory. */
 export async function commandInThread(argv: readonly string[], io: Io): Promise<ExitCode> {
   const { cwd, width, hasColour, isLive, calledAs } = io;
-  const work: CommandWorkerData = { argv, screen: { cwd, width, hasColour, isLive, calledAs } };
+  const threadData: CommandWorkerData = {
+    argv,
+    screen: { cwd, width, hasColour, isLive, calledAs },
+  };
   const readsInput = argv.includes('-');
-  const worker = new Worker(threadEntry('command-worker'), { workerData: work, stdin: readsInput });
-  let soFar: string | undefined;
-  let ignore = (): void => {};
+  const worker = new Worker(threadEntry('command-worker'), {
+    workerData: threadData,
+    stdin: readsInput,
+  });
+  let partialResult: string | undefined;
+  let unsubscribe = (): void => {};
   try {
     const ended = await new Promise<ExitCode | 'interrupt' | 'memory'>((resolve, reject) => {
-      ignore = io.onInterrupt(() => resolve('interrupt'));
-      worker.on('message', (said: CommandMessage) => {
-        if (said.kind === 'done') resolve(said.code);
-        else if (said.kind === 'soFar') soFar = said.text;
-        else io[said.kind](said.text);
+      unsubscribe = io.onInterrupt(() => resolve('interrupt'));
+      worker.on('message', (message: CommandMessage) => {
+        if (message.kind === 'done') resolve(message.code);
+        else if (message.kind === 'soFar') partialResult = message.text;
+        else io[message.kind](message.text);
       });
       worker.on('error', (error: Error) => {
         if (isOutOfMemory(error)) resolve('memory');
@@ -46,12 +52,12 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
     if (typeof ended === 'number') return ended;
     // Erases an unfinished progress line.
     if (isLive) io.err('\r\u001b[K');
-    if (soFar === undefined || ended === 'memory')
-      io.err(`no result: ${describeStopReason[ended]}\n`);
-    else io.out(soFar);
+    if (partialResult === undefined || ended === 'memory')
+      io.err(`no result: ${stopReasonText[ended]}\n`);
+    else io.out(partialResult);
     return 3;
   } finally {
-    ignore();
+    unsubscribe();
     await worker.terminate();
   }
 }

@@ -5,7 +5,7 @@ import { readStandardInput } from '../files/reading.ts';
 import type { CommandMessage, CommandWorkerData } from './command-thread.ts';
 
 const { argv, screen } = workerData as CommandWorkerData;
-const post = (said: CommandMessage): void => parentPort?.postMessage(said);
+const post = (message: CommandMessage): void => parentPort?.postMessage(message);
 
 const exitCode = await main(argv, {
   ...screen,

@@ -4,30 +4,30 @@ import type { CheckRequest } from '../arguments/check-request.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { checkIfSmall, checkInThread, type Hooks } from './check-thread.ts';
 
-export function searcherOf(named: NamedSystem, cwd: string): Searcher {
+export function searcherOf(subject: NamedSystem, cwd: string): Searcher {
   return (options, progress) => {
     let isStopped = false;
     let stop = (): void => {
       isStopped = true;
     };
-    const onInterrupt: Hooks['onInterrupt'] = (ending) => {
-      stop = ending;
-      if (isStopped) ending();
+    const onInterrupt: Hooks['onInterrupt'] = (onStop) => {
+      stop = onStop;
+      if (isStopped) onStop();
       return () => {};
     };
-    const request = checkRequestOf(named, cwd, options);
-    return { found: runSearch(request, named, { progress, onInterrupt }), stop: () => stop() };
+    const request = checkRequestOf(subject, cwd, options);
+    return { found: runSearch(request, subject, { progress, onInterrupt }), stop: () => stop() };
   };
 }
 
 async function runSearch(
   request: CheckRequest,
-  named: NamedSystem,
+  subject: NamedSystem,
   hooks: Hooks,
 ): Promise<SearchOutcome> {
   // Lets the response reach the page before the search blocks this thread.
   await new Promise((resolve) => setImmediate(resolve));
-  const response = (await checkIfSmall(request, named)) ?? (await checkInThread(request, hooks));
+  const response = (await checkIfSmall(request, subject)) ?? (await checkInThread(request, hooks));
   if ('memorySpentAt' in response) return { at: response.memorySpentAt, because: 'memory' };
   return { result: response.result };
 }
@@ -35,14 +35,14 @@ async function runSearch(
 function checkRequestOf(
   { typed, loadedAs = typed }: NamedSystem,
   cwd: string,
-  { parameters = {}, timing, scope = {}, maxStates, ...asked }: SearchQuery,
+  { parameters = {}, timing, scope = {}, maxStates, ...overrides }: SearchQuery,
 ): CheckRequest {
   return {
     typed: loadedAs,
     undo: undefined,
     cwd,
     parameters,
-    asked,
+    asked: overrides,
     timing,
     scope,
     maxStates,

@@ -29,13 +29,13 @@ export async function gradeInThread(
     return await new Promise<Grade>((resolve, reject) => {
       const fail = (reason: string): void => resolve(ungraded(lab, `${file}: ${reason}`));
       let lastCall = '';
-      let since = performance.now();
+      let callStartedAt = performance.now();
       watchdog = setInterval(() => {
         const [running = 0] = calls;
         if (running === 0 || calls.join() !== lastCall) {
           lastCall = calls.join();
-          since = performance.now();
-        } else if (performance.now() - since > timeoutMs) {
+          callStartedAt = performance.now();
+        } else if (performance.now() - callStartedAt > timeoutMs) {
           const ruleName = Object.keys(lab.returns)[running - 1] ?? 'the top-level code';
           fail(`${ruleName} does not terminate; look for an infinite loop`);
         }

@@ -51,12 +51,12 @@ export async function executeSlices(
   io: Pick<Io, 'cwd' | 'onInterrupt'>,
 ): Promise<void> {
   const interrupt = new AbortController();
-  const ignore = io.onInterrupt(() => interrupt.abort());
+  const unsubscribe = io.onInterrupt(() => interrupt.abort());
   try {
     if (request.workers === 1) await slicesInMainThread(request, interrupt.signal);
     else await slicesInThreads(request, io.cwd, interrupt.signal);
   } finally {
-    ignore();
+    unsubscribe();
   }
 }
 
@@ -84,12 +84,13 @@ async function slicesInMainThread(
 ): Promise<void> {
   let size = 1;
   for (const { from, count } of parts)
-    for (let done = 0; done < count && !interrupt.aborted; ) {
-      const next = Math.min(size, count - done);
-      const began = performance.now();
-      await progress(runSlice(system, options, from + done, next));
-      done += next;
-      size = performance.now() - began < interruptLatencyMs / 2 ? size * 2 : Math.max(1, size >> 1);
+    for (let completed = 0; completed < count && !interrupt.aborted; ) {
+      const next = Math.min(size, count - completed);
+      const startedAt = performance.now();
+      await progress(runSlice(system, options, from + completed, next));
+      completed += next;
+      size =
+        performance.now() - startedAt < interruptLatencyMs / 2 ? size * 2 : Math.max(1, size >> 1);
       // Ctrl-C is handled between two slices.
       await new Promise((resume) => setImmediate(resume));
     }

@@ -23,7 +23,7 @@ export function createStudyQueue(studies: readonly PlainOptions[]): StudyQueue {
 export async function drainStudyQueue(
   queue: StudyQueue,
   onResult: (result: StudyResult) => void,
-  onProgress: (what: string) => void = () => {},
+  onProgress: (task: string) => void = () => {},
 ): Promise<void> {
   for (;;) {
     const index = Atomics.add(queue.next, 0, 1);

@@ -73,10 +73,11 @@ export const matchers = {
 
   toHoldInRun(this: MatcherContext, received: unknown, options: RunOptions): MatcherResult {
     const system = requireSystem(received, 'toHoldInRun');
-    const done = withReportedVerdict(run(system, options));
-    return resultOf(done.verdict, this, () => {
-      const heading = `${system.name}: ${describeRunVerdict(done)}`;
-      if (done.verdict !== 'violated') return `${heading}${done.reason ? `: ${done.reason}` : ''}`;
+    const result = withReportedVerdict(run(system, options));
+    return resultOf(result.verdict, this, () => {
+      const heading = `${system.name}: ${describeRunVerdict(result)}`;
+      if (result.verdict !== 'violated')
+        return `${heading}${result.reason ? `: ${result.reason}` : ''}`;
       const traced = run(system, { ...options, trace: true });
       return `${heading}\n\n${story(traced, traceLimits)}\n${replayText(system, runFileOf(traced), this.testPath)}`;
     });

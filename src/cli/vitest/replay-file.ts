@@ -12,8 +12,8 @@ const violationsFolder = 'violations';
 function moduleOf(testPath: string | undefined): string | undefined {
   if (testPath === undefined) return undefined;
   const imports = /import\s*\{[^}]*\bsystem\b[^}]*\}\s*from\s*['"](\.[^'"]+)['"]/g;
-  const [only, another] = readFileSync(testPath, 'utf8').matchAll(imports);
-  if (only?.[1] === undefined || another !== undefined) return undefined;
+  const [only, second] = readFileSync(testPath, 'utf8').matchAll(imports);
+  if (only?.[1] === undefined || second !== undefined) return undefined;
   return `./${relative('.', resolve(dirname(testPath), only[1])).replaceAll('\\', '/')}`;
 }
 

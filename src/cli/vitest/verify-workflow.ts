@@ -23,8 +23,8 @@ export async function verifyWorkflow(
   subject: string,
   samples?: Samples & Readonly<Record<string, unknown>>,
 ): Promise<CodeResult>;
-export async function verifyWorkflow(subject: unknown, given?: unknown): Promise<CodeResult> {
-  const { program, samples } = await loadSubject(subject, given);
+export async function verifyWorkflow(subject: unknown, config?: unknown): Promise<CodeResult> {
+  const { program, samples } = await loadSubject(subject, config);
   const { answer } = analyse(program, samples);
   const failing = answer.findings.filter(({ severity }) => severity !== 'note');
   if (failing.length === 0 && answer.isComplete) return answer;
@@ -40,15 +40,15 @@ export async function verifyWorkflow(subject: unknown, given?: unknown): Promise
   throw new Error(lines.join('\n'));
 }
 
-async function loadSubject(subject: unknown, given: unknown) {
+async function loadSubject(subject: unknown, config: unknown) {
   if (typeof subject === 'string') {
     const { loadCode } = await import('../code/load.ts');
-    return loadCode(subject, process.cwd(), { samples: given });
+    return loadCode(subject, process.cwd(), { samples: config });
   }
   if (!isMachine(subject))
     throw new UserError(
       `verifyWorkflow was given ${formatValue(subject)}; it takes an XState machine, or 'file.ts#name'`,
     );
-  const samples = await resolveSamples(given, machineOptions);
+  const samples = await resolveSamples(config, machineOptions);
   return { program: machineProgram(subject, samples), samples };
 }

@@ -30,7 +30,7 @@ export type Extend = (history: History, task: Task) => Required<History>;
 
 /** Returns a function that extends a history by one workflow task. Each distinct history is computed only once. */
 export function replayer(host: Host, runsQueries: boolean): Extend {
-  const known = new Map<string, Required<History>>();
+  const cache = new Map<string, Required<History>>();
   let live: { readonly key: string; readonly instance: Instance } | undefined;
   const replayed = (history: History): Instance => {
     const instance = host.start(history.start);
@@ -39,7 +39,7 @@ export function replayer(host: Host, runsQueries: boolean): Extend {
   };
   return (before, task) => {
     const key = keyOf(before.key, task);
-    const found = known.get(key);
+    const found = cache.get(key);
     if (found !== undefined) return found;
     const instance = live?.key === before.key ? live.instance : replayed(before);
     const result = instance.activate(task);
@@ -47,7 +47,7 @@ export function replayer(host: Host, runsQueries: boolean): Extend {
     // Do not reuse the instance after a query, because a query handler may have changed a variable.
     live = Object.keys(queries).length === 0 ? { key, instance } : undefined;
     const history = { key, start: before.start, last: { before, task, result, queries } };
-    known.set(key, history);
+    cache.set(key, history);
     return history;
   };
 }

@@ -83,8 +83,8 @@ export const boundGap = (name: string): Gap => ({
 function handlersOf(model: Model, state: State, execution: Execution): readonly Handler[] {
   if (!model.host.hasHandlers) return [];
   const { history } = execution;
-  const isAhead = isTaskDue(execution) || execution.taskFailure !== undefined;
-  const { last } = isAhead ? model.extend(history, nextTask(execution, state)) : history;
+  const hasPendingTask = isTaskDue(execution) || execution.taskFailure !== undefined;
+  const { last } = hasPendingTask ? model.extend(history, nextTask(execution, state)) : history;
   const handlers = last?.result.handlers ?? [];
   const others = [...model.samples.events.keys()].filter(
     (name) => !handlers.some((one) => one.name === name),

@@ -53,10 +53,10 @@ export function modelOf(host: Host, samples: ResolvedSamples): Model {
   const { cancellation = true } = samples.options;
   if (typeof cancellation !== 'boolean')
     throw invalidSamples('cancellation', cancellation, 'true or false');
-  const count = (name: keyof DurableOptions, fallback: number, least: number): number => {
+  const count = (name: keyof DurableOptions, fallback: number, min: number): number => {
     const value = samples.options[name] ?? fallback;
-    if (Number.isInteger(value) && (value as number) >= least) return value as number;
-    throw invalidSamples(name, value, `a whole number, ${least} or more`);
+    if (Number.isInteger(value) && (value as number) >= min) return value as number;
+    throw invalidSamples(name, value, `a whole number, ${min} or more`);
   };
   const Rules = host.kind === 'temporal' ? ActivityRules : EffectRules;
   const names = [...host.names];
@@ -88,17 +88,17 @@ function nestedCompensations(names: readonly string[]): [string, readonly string
   const methods = new Map<string, string[]>();
   for (const [owner = '', method] of names.map((name) => name.split('.')))
     if (method !== undefined) methods.set(owner, [...(methods.get(owner) ?? []), method]);
-  return [...methods].flatMap(([owner, own]) =>
-    [...namedCompensations(own)].map(([call, undo]): [string, string[]] => [
+  return [...methods].flatMap(([owner, ownerMethods]) =>
+    [...namedCompensations(ownerMethods)].map(([call, compensation]): [string, string[]] => [
       `${owner}.${call}`,
-      undo.map((one) => `${owner}.${one}`),
+      compensation.map((one) => `${owner}.${one}`),
     ]),
   );
 }
 
 /** Throws if the samples use a name that occurs nowhere in the code, since it must be misspelt. */
 export function validateSampleNames({ source, names }: Host, samples: ResolvedSamples): void {
-  const given = {
+  const sampleNames = {
     outputs: [...samples.outputs.keys()],
     errors: [...samples.errors.keys()],
     effects: samples.effects,
@@ -107,7 +107,7 @@ export function validateSampleNames({ source, names }: Host, samples: ResolvedSa
   };
   const words = new Set(source.match(/[\p{L}\p{N}_$]+/gu));
   const occurs = (name: string) => name.split(/[^\p{L}\p{N}_$]+/u).every((one) => words.has(one));
-  for (const [field, list] of Object.entries(given))
+  for (const [field, list] of Object.entries(sampleNames))
     validateNames(
       field,
       list.filter((name) => !occurs(name)),

@@ -35,11 +35,17 @@ export function movesOf(model: Model, state: State, pending: Pending): readonly 
   return [{ ...fire, afterMs: Math.min(dueMs - state.nowMs, 100) }];
 }
 
-function move(pending: Pending, type: string, verb: string, apply: Move['apply'], more = {}): Move {
+function move(
+  pending: Pending,
+  type: string,
+  verb: string,
+  apply: Move['apply'],
+  extraFields = {},
+): Move {
   const { operation, owner, isDetached } = pending;
   const name = 'name' in operation ? { name: operation.name } : {};
   return {
-    event: { type, ...name, id: pendingId(pending), ...more },
+    event: { type, ...name, id: pendingId(pending), ...extraFields },
     text: `${operationText(operation)} ${verb}`,
     notifies: isDetached ? undefined : owner,
     apply,
@@ -71,7 +77,7 @@ function callMoves(
         unconfirmed: unconfirmed.filter((one) => one !== name),
       });
     else if (outcome.status !== 'cancelled')
-      transition.set({ ledger: effects.attempted(ledger, name) });
+      transition.set({ ledger: effects.recordAttempt(ledger, name) });
     transition.resolve(pending, outcome);
   };
 
@@ -86,8 +92,8 @@ function callMoves(
 
   const errors = samples.errors.get(name);
   if (!hasEffect) {
-    for (const [sample, given] of (errors ?? [undefined]).entries()) {
-      const error = errorOf(model, name, given);
+    for (const [sample, errorSample] of (errors ?? [undefined]).entries()) {
+      const error = errorOf(model, name, errorSample);
       const verb = errors === undefined ? 'fails' : `fails with ${error.name}: ${error.message}`;
       moves.push(
         asFailure(move(pending, 'fail', verb, endWith({ status: 'failed', error }), { sample })),
@@ -140,14 +146,22 @@ export function effectMoves(model: Model, state: State, pending: Pending): reado
   ];
 }
 
-function errorOf({ host }: Model, call: string, given: unknown): ErrorData {
-  if (typeof given !== 'object' || given === null) {
-    if (host.kind === 'function') return serviceError(call, String(given ?? 'error'));
-    return { name: String(given ?? 'Error'), message: `${call} failed` };
+function errorOf({ host }: Model, call: string, errorSample: unknown): ErrorData {
+  if (typeof errorSample !== 'object' || errorSample === null) {
+    if (host.kind === 'function') return serviceError(call, String(errorSample ?? 'error'));
+    return { name: String(errorSample ?? 'Error'), message: `${call} failed` };
   }
-  const { name = 'Error', message = `${call} failed`, constructor: type } = given as Partial<Error>;
-  const className = given instanceof Error && name === 'Error' ? type?.name : undefined;
-  return { name: className ?? name, message, fields: JSON.parse(JSON.stringify({ ...given })) };
+  const {
+    name = 'Error',
+    message = `${call} failed`,
+    constructor: type,
+  } = errorSample as Partial<Error>;
+  const className = errorSample instanceof Error && name === 'Error' ? type?.name : undefined;
+  return {
+    name: className ?? name,
+    message,
+    fields: JSON.parse(JSON.stringify({ ...errorSample })),
+  };
 }
 
 /** Whether a child workflow is modelled like a call, because its code is missing or the samples give its output. */
@@ -166,7 +180,7 @@ function childMoves(model: Model, state: State, pending: Pending, child: Child):
   }
   const other = state.executions[workflowId];
   const isRunning =
-    (other !== undefined && other.outcome === undefined) || startedChild(state, workflowId);
+    (other !== undefined && other.outcome === undefined) || isChildStarted(state, workflowId);
   const start = (transition: Transition): void => {
     transition.setPending(pending, isRunning ? undefined : { isStarted: true });
     transition.deliver(owner, { type: isRunning ? 'child exists' : 'child started', id });
@@ -185,7 +199,7 @@ const childWithId = ({ pending }: State, workflowId: string): Pending | undefine
     ({ operation }) => operation.type === 'child' && operation.workflowId === workflowId,
   );
 
-const startedChild = (state: State, workflowId: string): boolean =>
+const isChildStarted = (state: State, workflowId: string): boolean =>
   childWithId(state, workflowId)?.isStarted === true;
 
 function sendMoves(state: State, pending: Pending, { workflowId, job }: Send): readonly Move[] {

@@ -9,7 +9,7 @@ import { type DurableOptions, type Model, modelOf, validateSampleNames } from '.
 import type { Host } from './protocol.ts';
 import { resumeState } from './resume.ts';
 import { keyOf, openExecutions, rootId, rootOf, type State } from './state.ts';
-import { futureOf, type NextSteps, stateAfter } from './steps.ts';
+import { type NextSteps, nextSteps, stateAfter } from './steps.ts';
 import { callText, locationOf } from './text.ts';
 import { Transition } from './transition.ts';
 
@@ -98,7 +98,7 @@ function programState(model: Model, reached: State): ProgramState {
   const state = withInvariants(model, reached);
   const isIncompatible = state.defects.some(({ rule }) => rule === 'incompatible-deployment');
   const future = (): NextSteps =>
-    isIncompatible ? { status: 'idle', moves: [], gaps: [] } : futureOf(model, state);
+    isIncompatible ? { status: 'idle', moves: [], gaps: [] } : nextSteps(model, state);
   const { status, gaps } = future();
   return {
     key: keyOf(state),
@@ -123,10 +123,10 @@ function programState(model: Model, reached: State): ProgramState {
  * skipped: deploying after such an event is equivalent to deploying before it.
  */
 function isDeploymentPoint(state: State): boolean {
-  const open = openExecutions(state);
+  const running = openExecutions(state);
   const { history, buffer } = rootOf(state);
   return Object.keys(state.executions).length > 1
-    ? open.length > 0
+    ? running.length > 0
     : buffer.length === 0 && (history.last !== undefined || state.events > 0);
 }
 
@@ -156,7 +156,7 @@ function withInvariants(model: Model, state: State): State {
   } catch (error) {
     if (missing.size === 0) throw error;
   }
-  for (const name of missing) transition.missOutput(name);
+  for (const name of missing) transition.reportMissingOutput(name);
   return transition.state;
 }
 
@@ -164,7 +164,7 @@ function summaryOf(model: Model, arity: number): Summary {
   const { host, samples, seen, effects, maxFailures, maxEvents, maxConcurrency } = model;
   const isTemporal = host.kind === 'temporal';
   const pairs = [...effects.compensations].filter(([name]) => seen.calls.has(name));
-  const listed = (label: string, names: Iterable<string>): readonly string[] => {
+  const listNote = (label: string, names: Iterable<string>): readonly string[] => {
     const text = [...names].sort().join(', ');
     return text === '' ? [] : [`${label}: ${text}`];
   };
@@ -196,16 +196,16 @@ function summaryOf(model: Model, arity: number): Summary {
     ],
     assumptions: [
       `Bounds: ${maxFailures} ${faults}, ${maxEvents} events, ${maxConcurrency} concurrent operations`,
-      ...listed(
+      ...listNote(
         'Signals and updates per execution',
         [...seen.messages].map((name) => `${name} (${boundOf(name)})`),
       ),
-      ...listed(
+      ...listNote(
         'Not sent to child workflows by clients',
         [...seen.unsentMessages].filter((name) => !seen.messages.has(name)),
       ),
-      ...listed('Child workflows taken as single calls', seen.opaqueChildren),
-      ...listed(
+      ...listNote('Child workflows taken as single calls', seen.opaqueChildren),
+      ...listNote(
         'Failing with one generic error',
         [...seen.calls].filter(
           (name) => !samples.errors.has(name) && (!host.workflows.has(name) || !isTemporal),
@@ -214,7 +214,9 @@ function summaryOf(model: Model, arity: number): Summary {
       ...(arity > 0 && samples.input === undefined ? ['Started without input'] : []),
       ...host.assumptions,
     ],
-    compensations: new Map(pairs.map(([name, undo]) => [name, undo.join(' or ')])),
+    compensations: new Map(
+      pairs.map(([name, compensationNames]) => [name, compensationNames.join(' or ')]),
+    ),
     skeleton: {
       type: 'WorkflowSamples',
       input: arity > 0,

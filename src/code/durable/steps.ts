@@ -13,7 +13,7 @@ export interface NextSteps {
   readonly gaps: readonly Gap[];
 }
 
-export function futureOf(model: Model, state: State): NextSteps {
+export function nextSteps(model: Model, state: State): NextSteps {
   const open = openExecutions(state);
   if (open.length === 0) return { status: 'ended', moves: [], gaps: [] };
   const bound = exceededBound(model, state);

@@ -24,8 +24,8 @@ export function operationText(operation: Operation): string {
   if (operation.type === 'call') return callText(operation);
   if (operation.type === 'child') return `the child ${callText(operation)}`;
   const { job, workflowId } = operation;
-  const what = job.type === 'cancel' ? 'cancellation request' : `signal ${callText(job)}`;
-  return `the ${what} to ${workflowId}`;
+  const description = job.type === 'cancel' ? 'cancellation request' : `signal ${callText(job)}`;
+  return `the ${description} to ${workflowId}`;
 }
 
 export const executionText = (id: string, { history }: Execution): string =>
@@ -44,6 +44,6 @@ export function locationOf(state: State): string {
   if (open.some(([, execution]) => isTaskDue(execution))) return 'waiting for a worker';
   const awaited = state.pending.filter(({ isDetached }) => !isDetached);
   if (awaited.length === 0) return 'a wait for a condition or a promise';
-  const texts = awaited.slice(0, 4).map(({ operation }) => operationText(operation));
-  return `waiting for ${texts.join(', ')}${awaited.length > 4 ? ` and ${awaited.length - 4} more` : ''}`;
+  const descriptions = awaited.slice(0, 4).map(({ operation }) => operationText(operation));
+  return `waiting for ${descriptions.join(', ')}${awaited.length > 4 ? ` and ${awaited.length - 4} more` : ''}`;
 }

@@ -92,7 +92,7 @@ export class Transition {
     if (execution.outcome !== undefined) return;
     const history = this.#model.extend(execution.history, nextTask(execution, this.state));
     const { commands, failure, placeholdersRead, unfinished } = history.last.result;
-    for (const name of placeholdersRead) this.missOutput(name);
+    for (const name of placeholdersRead) this.reportMissingOutput(name);
     if (failure !== undefined) return this.failTask(id, failure);
     this.setExecution(id, { history, buffer: [] });
     this.execute(id, commands);
@@ -108,7 +108,7 @@ export class Transition {
       });
   }
 
-  missOutput(name: string): void {
+  reportMissingOutput(name: string): void {
     this.#model.seen.outputs.add(name);
     this.gap('sample', `the result of ${name} is used; add outputs.${name} to the samples`);
   }
@@ -168,7 +168,7 @@ export class Transition {
       taskFailure: kind === 'unsupported' ? 'an unsupported command' : what,
     });
     const isTemporal = this.#model.host.kind === 'temporal';
-    const retried = isTemporal ? '; the workflow task fails, and Temporal retries it' : '';
+    const retryNote = isTemporal ? '; the workflow task fails, and Temporal retries it' : '';
     if (kind === 'unsupported') this.gap('unsupported', `not supported: ${what}`);
     else if (kind === 'loop') this.gap('bound', `a bound was reached: ${who} ${what}`);
     else if (kind === 'forbidden')
@@ -183,7 +183,7 @@ export class Transition {
       this.report({
         rule: 'exception',
         subject,
-        what: `${who} throws ${what}${retried}`,
+        what: `${who} throws ${what}${retryNote}`,
         ...(isTemporal && {
           fix: 'fix the code, or throw an ApplicationFailure to fail the workflow',
         }),
@@ -192,7 +192,7 @@ export class Transition {
       this.report({
         rule: 'unhandled-rejection',
         subject,
-        what: `a promise is rejected while nothing awaits it (${what})${retried}`,
+        what: `a promise is rejected while nothing awaits it (${what})${retryNote}`,
         fix: 'await concurrent calls together with Promise.all or Promise.allSettled, or attach a catch at once',
       });
   }
@@ -229,15 +229,15 @@ export class Transition {
   #checkCompensation(): void {
     const { effects } = this.#model;
     const status = rootOf(this.state).outcome?.status;
-    const ending = { failed: 'fails', cancelled: 'is cancelled', completed: 'completes' };
-    for (const defect of effects.atFailure(this.state.ledger)) {
+    const verbByStatus = { failed: 'fails', cancelled: 'is cancelled', completed: 'completes' };
+    for (const defect of effects.defectsAtFailure(this.state.ledger)) {
       const { subject: name } = defect;
       const isUnconfirmed = this.state.unconfirmed.includes(name);
       if (status === 'completed' && !isUnconfirmed) continue;
-      const undo = effects.compensations.get(name)?.join(' or ');
-      const unseen = isUnconfirmed ? ' (it has not seen the response)' : '';
-      const what = `the workflow ${ending[status as keyof typeof ending]} after ${name} has taken effect${unseen}, without running ${undo}`;
-      const fix = `run ${undo} on this path inside CancellationScope.nonCancellable: a cancelled scope starts no activity`;
+      const compensationNames = effects.compensations.get(name)?.join(' or ');
+      const unconfirmedNote = isUnconfirmed ? ' (it has not seen the response)' : '';
+      const what = `the workflow ${verbByStatus[status as keyof typeof verbByStatus]} after ${name} has taken effect${unconfirmedNote}, without running ${compensationNames}`;
+      const fix = `run ${compensationNames} on this path inside CancellationScope.nonCancellable: a cancelled scope starts no activity`;
       this.report(status === 'cancelled' ? { ...defect, what, fix } : { ...defect, what });
     }
   }

@@ -32,10 +32,10 @@ export function functionHost(path: string): Host {
     return compiled((specifier) =>
       pureModules.test(specifier)
         ? process.getBuiltinModule(specifier)
-        : sandbox.forbidden(specifier.replace('node:', '')),
+        : sandbox.forbiddenStub(specifier.replace('node:', '')),
     );
   };
-  const { exports } = loadFirst(sandbox, load, basename(path));
+  const { exports } = loadOrThrow(sandbox, load, basename(path));
   return {
     kind: 'function',
     names: bundle.names,
@@ -45,11 +45,11 @@ export function functionHost(path: string): Host {
     assumptions: [],
     awaitsCancellation: false,
     workflows: sandbox.signaturesOf(exports, 1),
-    start: (start) => instanceOf(sandbox, load, start),
+    start: (start) => createInstance(sandbox, load, start),
   };
 }
 
-function loadFirst(sandbox: Sandbox, load: () => Module, file: string): Module {
+function loadOrThrow(sandbox: Sandbox, load: () => Module, file: string): Module {
   try {
     const module = load();
     if (sandbox.interruption === undefined) return module;
@@ -70,7 +70,7 @@ function forbidNondeterminism(sandbox: Sandbox): void {
   });
   const others = Object.getOwnPropertyNames(globalThis).filter((name) => !(name in global));
   for (const name of [...others, 'WeakRef', 'FinalizationRegistry'])
-    if (!name.startsWith('_')) global[name] = sandbox.forbidden(name);
+    if (!name.startsWith('_')) global[name] = sandbox.forbiddenStub(name);
   global.Math.random = () => sandbox.forbid('calls Math.random()');
   global.Date.now = () => sandbox.forbid('calls Date.now()');
   global.Date = new Proxy(global.Date, {
@@ -82,7 +82,7 @@ function forbidNondeterminism(sandbox: Sandbox): void {
   });
 }
 
-function instanceOf(sandbox: Sandbox, load: () => Module, { name, args }: Start): Instance {
+function createInstance(sandbox: Sandbox, load: () => Module, { name, args }: Start): Instance {
   const waiting = new Map<string, (outcome: Outcome) => void>();
   const counts = new Map<string, number>();
   const serviceErrors = new WeakSet<object>();
@@ -93,10 +93,10 @@ function instanceOf(sandbox: Sandbox, load: () => Module, { name, args }: Start)
   /**
    * Issues a call. Calls are numbered per service, so that adding a call to another service does not change their ids.
    */
-  const request = (service: string, commandOf: (id: string) => Command): Promise<unknown> => {
+  const request = (service: string, createCommand: (id: string) => Command): Promise<unknown> => {
     const count = (counts.get(service) ?? 0) + 1;
     const id = `${service}.#${count}`;
-    commands.push(commandOf(id));
+    commands.push(createCommand(id));
     counts.set(service, count);
     return new sandbox.global.Promise((resolve, reject) =>
       waiting.set(id, (outcome) => {
@@ -113,12 +113,12 @@ function instanceOf(sandbox: Sandbox, load: () => Module, { name, args }: Start)
       sandbox.forbid(`calls sleep(${JSON.stringify(ms)}), which takes a number of milliseconds`);
     return request('sleep', (id) => ({ type: 'timer', id, ms: ms as number })).then(() => {});
   };
-  const call = (service: string, given: readonly unknown[]) =>
+  const call = (service: string, callArgs: readonly unknown[]) =>
     request(service, (id) => ({
       type: 'call',
       id,
       name: service,
-      args: JSON.parse(JSON.stringify(given)),
+      args: JSON.parse(JSON.stringify(callArgs)),
       timeouts: ['scheduleToClose'],
     }));
 

@@ -39,7 +39,7 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
     #reactions: Reaction[] = [];
 
     constructor(executor: (resolve: Callback, reject: Callback) => void) {
-      this.#follow(executor);
+      this.#runExecutor(executor);
     }
 
     static resolve(value: unknown): ScheduledPromise {
@@ -52,7 +52,7 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
       return new ScheduledPromise((resolve, reject) => {
         const reaction = { onFulfilled, onRejected, resolve, reject, stores };
         if (this.#state === 'pending') this.#reactions.push(reaction);
-        else this.#react(reaction);
+        else this.#enqueueReaction(reaction);
         unhandled.delete(this);
       });
     }
@@ -73,7 +73,7 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
       );
     }
 
-    #follow(executor: (resolve: Callback, reject: Callback) => void): void {
+    #runExecutor(executor: (resolve: Callback, reject: Callback) => void): void {
       let isResolved = false;
       const reject = (reason: unknown): void => {
         if (!isResolved) this.#settle('rejected', reason);
@@ -92,13 +92,13 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
 
     #resolve(value: unknown): void {
       const then = (value as { readonly then?: unknown } | null | undefined)?.then;
-      const captured = stores;
+      const capturedStores = stores;
       if (value === this) this.#settle('rejected', new TypeError('Chaining cycle detected'));
       else if (typeof then !== 'function') this.#settle('fulfilled', value);
       else
         jobs.push(() => {
-          stores = captured;
-          this.#follow((resolve, reject) => then.call(value, resolve, reject));
+          stores = capturedStores;
+          this.#runExecutor((resolve, reject) => then.call(value, resolve, reject));
         });
     }
 
@@ -106,10 +106,10 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
       this.#state = state;
       this.#value = value;
       if (state === 'rejected' && this.#reactions.length === 0) unhandled.set(this, value);
-      for (const reaction of this.#reactions.splice(0)) this.#react(reaction);
+      for (const reaction of this.#reactions.splice(0)) this.#enqueueReaction(reaction);
     }
 
-    #react(reaction: Reaction): void {
+    #enqueueReaction(reaction: Reaction): void {
       jobs.push(() => {
         stores = reaction.stores;
         const isFulfilled = this.#state === 'fulfilled';

@@ -103,16 +103,16 @@ export class Sandbox {
     };
   }
 
-  /** The signatures of the exported functions, ignoring their first `skipped` parameters. */
-  signaturesOf(exports: Module['exports'], skipped = 0): ReadonlyMap<string, Signature> {
+  /** The signatures of the exported functions, ignoring their first `skipCount` parameters. */
+  signaturesOf(exports: Module['exports'], skipCount = 0): ReadonlyMap<string, Signature> {
     const signatures = new Map<string, Signature>();
     for (const [name, value] of Object.entries(exports)) {
       if (typeof value !== 'function' || /^class\b/.test(String(value))) continue;
       const { count = value.length, hasRest = false } =
         this.#bundle.parameters.get(value.name) ?? {};
-      const needsInput = value.length > skipped || hasRest;
+      const needsInput = value.length > skipCount || hasRest;
       signatures.set(name, {
-        arity: Math.max(0, count - skipped),
+        arity: Math.max(0, count - skipCount),
         isVariadic: hasRest,
         needsInput,
       });
@@ -141,7 +141,7 @@ export class Sandbox {
   }
 
   /** A stub for a module or global that does I/O: it can be imported and destructured, but not used. */
-  forbidden(name: string): unknown {
+  forbiddenStub(name: string): unknown {
     const use = (): never => this.forbid(`calls ${name}()`);
     const members: ProxyHandler<object> = {
       get: (_, key) => {
@@ -149,7 +149,7 @@ export class Sandbox {
         if (name === 'process.env') return this.forbid(`reads process.env.${key}`);
         return key === '__esModule' || key === 'then'
           ? undefined
-          : this.forbidden(`${name}.${key}`);
+          : this.forbiddenStub(`${name}.${key}`);
       },
     };
     // esbuild copies an imported module into an object with the same prototype, so the prototype must be a stub too.

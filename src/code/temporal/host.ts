@@ -72,7 +72,7 @@ export function temporalHost(path: string): Host {
     ],
     awaitsCancellation: bundle.names.has('cancelRequested'),
     workflows: sandbox.signaturesOf(exports),
-    start: (start) => instanceOf(sandbox, sdk, start, () => initialize(start)),
+    start: (start) => createInstance(sandbox, sdk, start, () => initialize(start)),
   };
 }
 
@@ -100,7 +100,7 @@ const optionsOf = ({ workflowId, name, parentId }: Start): Proto => ({
   registeredActivityNames: { has: () => true },
 });
 
-function instanceOf(
+function createInstance(
   sandbox: Sandbox,
   sdk: Sdk,
   start: Start,

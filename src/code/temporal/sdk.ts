@@ -70,7 +70,7 @@ export function loadSdk(sandbox: Sandbox, path: string, externals: readonly stri
   const builtIn: Require = (specifier) => {
     if (specifier.startsWith('__temporal_custom_')) return {};
     if (allowedModules.test(specifier)) return process.getBuiltinModule(specifier);
-    return sandbox.forbidden(specifier.replace('node:', ''));
+    return sandbox.forbiddenStub(specifier.replace('node:', ''));
   };
   sandbox.global.AsyncLocalStorage = sandbox.scheduler.AsyncLocalStorage;
   sandbox.global.assert = builtIn('assert');

@@ -90,7 +90,7 @@ export class ActorTree {
   timers: readonly Timer[] = [];
   #actors: Actor[] = [];
   #systemIds = new Map<string, Actor>();
-  #moment = 0;
+  #logicalTime = 0;
   /** The number of events sent between actors since the last checkpoint was restored. */
   #events = 0;
   readonly #info = new WeakMap<object, Pick<LiveActor, 'name' | 'kind'>>();
@@ -109,7 +109,7 @@ export class ActorTree {
     this.timers = [];
     this.#actors = [];
     this.#systemIds = new Map();
-    this.#moment++;
+    this.#logicalTime++;
     this.#events = 0;
     const inspect = (event: InspectionEvent): void => this.#inspect(event);
     const root = createActor(machine, { ...from, id: machine.id, inspect, logger() {} });
@@ -180,7 +180,7 @@ export class ActorTree {
         this.timers = timers;
         this.#actors = [...actors];
         this.#systemIds = new Map(systemIds);
-        this.#moment++;
+        this.#logicalTime++;
         this.#events = 0;
         for (const restore of restores) restore();
       },
@@ -203,7 +203,7 @@ export class ActorTree {
   #adopt(actor: Actor): void {
     const { logic, _actorScope: scope, _parent: parent } = actor;
     const kind = kindOf(logic);
-    if (parent === undefined) this.#takeOver(actor.system);
+    if (parent === undefined) this.#patchSystem(actor.system);
     this.#actors.push(actor);
     this.#info.set(actor, { kind, name: actorName(actor.src, actor.id) });
     actor.sessionId = `${parent?.sessionId ?? ''}/${actor.id}`;
@@ -219,8 +219,8 @@ export class ActorTree {
   }
 
   /** Patches the actor system so that this tree holds its mutable state. Timers behave as in XState's scheduler. */
-  #takeOver(system: Actor['system']): void {
-    const without = (isStale: (timer: Timer) => boolean): void => {
+  #patchSystem(system: Actor['system']): void {
+    const removeTimers = (isStale: (timer: Timer) => boolean): void => {
       this.timers = this.timers.filter((timer) => !isStale(timer));
     };
     Object.assign(system.scheduler, {
@@ -235,11 +235,14 @@ export class ActorTree {
         const earlier = this.timers.map((one) =>
           one.source === source && one.id === id ? { ...one, id: undefined } : one,
         );
-        this.timers = [...earlier, { source, target, event, delay, id, armedAt: this.#moment }];
+        this.timers = [
+          ...earlier,
+          { source, target, event, delay, id, armedAt: this.#logicalTime },
+        ];
       },
       cancel: (source: Actor, id: string) =>
-        without((one) => one.source === source && one.id === id && id !== undefined),
-      cancelAll: (source: Actor) => without((one) => one.source === source),
+        removeTimers((one) => one.source === source && one.id === id && id !== undefined),
+      cancelAll: (source: Actor) => removeTimers((one) => one.source === source),
     });
     Object.assign(system, {
       // Use the lowest free number as the id, so that spawning in a loop can return to an earlier state.

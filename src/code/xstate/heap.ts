@@ -38,16 +38,16 @@ export function checkpointOf(object: object): () => void {
 const isPlain = (value: object): boolean => Object.getPrototypeOf(value) === Object.prototype;
 
 /** Deep-copies a sample, so that each use gets fresh data. Class instances and frozen objects are not copied. */
-export function copyOf<T>(value: T, copies = new Map<object, unknown>()): T {
+export function deepCopy<T>(value: T, copies = new Map<object, unknown>()): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   if (copies.has(value)) return copies.get(value) as T;
   if (value instanceof Date) return new Date(value.getTime()) as T;
-  if (value instanceof Set) return new Set(copyOf([...value], copies)) as T;
-  if (value instanceof Map) return new Map(copyOf([...value], copies)) as T;
+  if (value instanceof Set) return new Set(deepCopy([...value], copies)) as T;
+  if (value instanceof Map) return new Map(deepCopy([...value], copies)) as T;
   if (!Array.isArray(value) && !isPlain(value)) return value;
   const copy = (Array.isArray(value) ? [] : {}) as Fields;
   copies.set(value, copy);
-  for (const [key, one] of Object.entries(value)) copy[key] = copyOf(one, copies);
+  for (const [key, one] of Object.entries(value)) copy[key] = deepCopy(one, copies);
   return copy as T;
 }
 

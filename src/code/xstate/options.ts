@@ -7,8 +7,8 @@ import type {
   SnapshotFrom,
 } from 'xstate';
 import {
-  entriesOf,
   invalidSamples,
+  parseEntries,
   type ResolvedSamples,
   type Samples,
   type Values,
@@ -60,7 +60,7 @@ export function withProvided(
   { options }: ResolvedSamples,
 ): AnyStateMachine {
   if (options.provide === undefined) return machine;
-  const kinds = entriesOf('provide', options.provide).map(([kind]) => kind);
+  const kinds = parseEntries('provide', options.provide).map(([kind]) => kind);
   validateNames('provide', kinds, ['actions', 'actors', 'delays', 'guards']);
   return machine.provide(options.provide as never);
 }
@@ -71,11 +71,11 @@ export function optionsOf({ options }: ResolvedSamples): MachineOptions {
     throw invalidSamples('restoreTimers', restoreTimers, 'true or false');
   if (failed !== undefined && typeof failed !== 'function')
     throw invalidSamples('failed', failed, 'a function of the snapshot');
-  const sends = entriesOf('sends', options.sends);
+  const sends = parseEntries('sends', options.sends);
   for (const [name, events] of sends)
     if (!Array.isArray(events) || events.some((event) => typeof event?.type !== 'string'))
       throw invalidSamples(`sends.${name}`, events, "a list of events, such as [{ type: 'TICK' }]");
-  const actions = entriesOf('actions', options.actions);
+  const actions = parseEntries('actions', options.actions);
   for (const [name, mode] of actions)
     if (mode !== 'run' && mode !== 'skip')
       throw invalidSamples(`actions.${name}`, mode, '"run" or "skip"');
@@ -100,7 +100,7 @@ export function validateSampleNames(samples: ResolvedSamples, structure: Structu
   validateNames('compensations', [...samples.compensations].flat(2), actors);
   const events = structure.machines.flatMap((one) => one.events as string[]);
   if (events.some((type) => type.endsWith('*'))) return;
-  const own = events.filter((type) => !type.startsWith('xstate.'));
-  validateNames('events', samples.events.keys(), own);
-  validateNames('bounds.events', Object.keys(samples.bounds.events), own);
+  const userEvents = events.filter((type) => !type.startsWith('xstate.'));
+  validateNames('events', samples.events.keys(), userEvents);
+  validateNames('bounds.events', Object.keys(samples.bounds.events), userEvents);
 }

@@ -16,7 +16,7 @@ import { isMachine } from '../../model/machine/process-rules.ts';
 import type { Services } from '../../patterns/services/services.ts';
 import { digest } from '../fingerprint.ts';
 import type { Checkpoint } from './actor-tree.ts';
-import { copyOf } from './heap.ts';
+import { deepCopy } from './heap.ts';
 import { messageOf } from './restore.ts';
 import { Runtime } from './runtime.ts';
 import { requestOf, timerName } from './steps.ts';
@@ -49,7 +49,7 @@ export interface HostedMachine<TContext = unknown> {
   readonly started: number;
 }
 
-type Saved = Pick<HostedMachine, 'id' | 'started'>;
+type SavedState = Pick<HostedMachine, 'id' | 'started'>;
 
 const timerEvent = 'machine.timer';
 const promisesOf = (at: Checkpoint | undefined) =>
@@ -105,13 +105,13 @@ export function machineProcess<TMachine extends AnyStateMachine>(
   };
 
   /**
-   * Runs `act` on the actor tree, and returns the next context with the resulting effects and timers. With `isNew`, the
+   * Runs `action` on the actor tree, and returns the next context with the resulting effects and timers. With `isNew`, the
    * calls and timers of `before` are discarded.
    */
-  function step(before: Partial<HostedMachine>, act: (from: Checkpoint) => void, isNew = false) {
+  function step(before: Partial<HostedMachine>, action: (from: Checkpoint) => void, isNew = false) {
     const from = before.id === undefined ? undefined : checkpointAt(before.id);
     const { result, gaps } = runtime.step(from, () => {
-      act(from as Checkpoint);
+      action(from as Checkpoint);
       const at = tree.checkpoint();
       const inputs = promisesOf(at).map(({ snapshot }) => asJson(snapshot.input));
       return {
@@ -130,8 +130,8 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     let { started = 0 } = before;
     const requests: ReturnType<typeof send>[] = [];
     const pending = promisesOf(at).map(({ actor, name }, index) => {
-      const known = before.calls?.[promisesOf(old).findIndex((one) => one.actor === actor)];
-      if (known !== undefined) return known;
+      const existing = before.calls?.[promisesOf(old).findIndex((one) => one.actor === actor)];
+      if (existing !== undefined) return existing;
       const key = `${name}-${digest(requestOf(inputs[index])).slice(-6)}`;
       const { to, message } = (services as Services<string>).call(
         serviceOf(name),
@@ -170,7 +170,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     };
     const isChanged = id !== before.id || started !== before.started;
     const effects = [
-      ...(isChanged ? [replaceRecords<Saved>([{ id, started }])] : []),
+      ...(isChanged ? [replaceRecords<SavedState>([{ id, started }])] : []),
       ...(status === 'error' ? [mark('stopped', messageOf(error))] : []),
       ...requests,
     ];
@@ -182,7 +182,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     event: AnyEventObject,
   ): ReturnType<typeof step> | undefined {
     if (event.type === 'xstate.init') {
-      if (context.id === '') return step({}, () => tree.start(machine, { input: copyOf(input) }));
+      if (context.id === '') return step({}, () => tree.start(machine, { input: deepCopy(input) }));
       const restore = ({ root, timers }: Checkpoint): void => {
         tree.start(machine, { snapshot: asJson(root.getPersistedSnapshot()) as never });
         if (restoreTimers === true) tree.rearm(timers);
@@ -195,7 +195,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
         tree.fire(timers[context.timers.indexOf(event.id)] as never),
       );
     if (event.type !== 'reply' && event.type !== 'failed')
-      return step(context, ({ root }) => root.send(copyOf({ ...event })));
+      return step(context, ({ root }) => root.send(deepCopy({ ...event })));
     const index = context.calls.indexOf(Number(event.attempt));
     if (index < 0) return undefined;
     const response =
@@ -207,16 +207,16 @@ export function machineProcess<TMachine extends AnyStateMachine>(
 
   type Context = HostedMachine<ContextFrom<TMachine>>;
   const host = setup({
-    types: { context: {} as Context, input: {} as Saved, events: {} as AnyEventObject },
+    types: { context: {} as Context, input: {} as SavedState, events: {} as AnyEventObject },
     actions: {
       step: enqueueActions(({ context, event, enqueue }) => {
-        const taken = stepOn(context, event);
-        if (taken === undefined) return;
-        enqueue.assign(taken.next as Context);
-        for (const id of taken.cancelled) enqueue.cancel(id);
-        for (const { id, delay } of taken.raised)
+        const stepResult = stepOn(context, event);
+        if (stepResult === undefined) return;
+        enqueue.assign(stepResult.next as Context);
+        for (const id of stepResult.cancelled) enqueue.cancel(id);
+        for (const { id, delay } of stepResult.raised)
           enqueue.raise({ type: timerEvent, id }, { id, delay });
-        for (const effect of taken.effects) enqueue.emit(effect);
+        for (const effect of stepResult.effects) enqueue.emit(effect);
       }),
     },
   }).createMachine({
@@ -237,7 +237,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     machine: host,
     input: { id: '', started: 0 },
     operations,
-    recover: (records: readonly unknown[], first: Saved) =>
-      (records.at(-1) as Saved | undefined) ?? first,
+    recover: (records: readonly unknown[], first: SavedState) =>
+      (records.at(-1) as SavedState | undefined) ?? first,
   });
 }

@@ -5,7 +5,7 @@ import type { Defect, Gap, Program, ProgramState, ProgramStep } from '../program
 import type { ResolvedSamples } from '../samples.ts';
 import type { Checkpoint, LiveActor } from './actor-tree.ts';
 import { hangSteps } from './hangs.ts';
-import { copyOf } from './heap.ts';
+import { deepCopy } from './heap.ts';
 import { definitionDefects } from './lint.ts';
 import { optionsOf, validateSampleNames, withProvided } from './options.ts';
 import { activeNodes, canComplete, leavesOf, regionNames, waitingRegions } from './regions.ts';
@@ -24,7 +24,7 @@ const maxGrowth = 10_000;
 const failureNames =
   /fail|error|cancel|abort|reject|declin|denied|roll(ed)?.?back|compensat|refund|time[d]?.?out|expire/i;
 
-interface Place {
+interface LocationInfo {
   readonly location: string;
   readonly mustLeave: boolean;
   readonly regions: ReadonlyMap<string, Defect>;
@@ -63,10 +63,10 @@ export function machineProgram(
   const states = new Map<string, ProgramState>();
   const transitions = new Transitions(runtime);
   const hangs = new Map<Checkpoint, readonly ProgramStep[]>();
-  const places = new Map<Checkpoint, Place>();
+  const locationCache = new Map<Checkpoint, LocationInfo>();
   let initialSize: number | undefined;
 
-  function take(
+  function takeStep(
     from: Checkpoint | undefined,
     before: Ghost,
     step: string,
@@ -74,7 +74,7 @@ export function machineProgram(
   ): ProgramState {
     const transition = transitions.take(from, step, move.act);
     const { at, gaps, moved, defects = [] } = transition;
-    const { defects: ofEffects = [], ...changes } = move.changes ?? {};
+    const { defects: effectDefects = [], ...changes } = move.changes ?? {};
     const { effective = before.effective } = changes;
     const abandoned = (move.changes?.crashes === undefined ? (from?.live ?? []) : [])
       .filter(
@@ -97,9 +97,13 @@ export function machineProgram(
     if (defects.some(({ rule }) => rule === 'incompatible-deployment'))
       return { key: 'not resumed', location: '', status: 'ended', defects, gaps, steps: () => [] };
     const state = stateAt(at, ghost, gaps.includes(nondeterminismGap));
-    const own = [...defects, ...ofEffects, ...failureOf(transition, ghost)];
-    if (own.length + gaps.length === 0) return state;
-    return { ...state, defects: [...own, ...state.defects], gaps: [...gaps, ...state.gaps] };
+    const stepDefects = [...defects, ...effectDefects, ...failureOf(transition, ghost)];
+    if (stepDefects.length + gaps.length === 0) return state;
+    return {
+      ...state,
+      defects: [...stepDefects, ...state.defects],
+      gaps: [...gaps, ...state.gaps],
+    };
   }
 
   function stateAt(at: Checkpoint, ghost: Ghost, isUnstable: boolean): ProgramState {
@@ -115,41 +119,43 @@ export function machineProgram(
       isUnstable,
     ];
     const key = at.id + JSON.stringify([ledger, isGuessed, hasEnded || flags]);
-    const known = states.get(key);
-    if (known !== undefined) return known;
+    const cached = states.get(key);
+    if (cached !== undefined) return cached;
     initialSize ??= at.key.length;
     const bounds = boundsAt(at, initialSize);
-    const isOver = hasEnded || isUnstable || bounds.length > 0;
-    if (!places.has(at))
-      places.set(at, {
+    const isTerminal = hasEnded || isUnstable || bounds.length > 0;
+    if (!locationCache.has(at))
+      locationCache.set(at, {
         location: locationOf(at),
         mustLeave: terminates || hasExit(at),
         regions: waitingRegions(at),
       });
-    const { location, mustLeave, regions } = places.get(at) as Place;
+    const { location, mustLeave, regions } = locationCache.get(at) as LocationInfo;
     const { result, gaps } = runtime.step(at, () => {
       for (const one of hasEnded ? [] : at.live) noteUnknownSource(env, at, one);
-      const { moves, isBounded } = isOver
+      const { moves, isBounded } = isTerminal
         ? { moves: [], isBounded: false }
         : movesAt(env, at, ghost);
       return { moves, isBounded, defects: isGuessed ? [] : violations(env, at, ghost) };
     });
     const { moves, isBounded, defects } = result;
-    const mayRest = hasEnded || isBounded || hasLostTimers || isGuessed;
+    const mayIdle = hasEnded || isBounded || hasLostTimers || isGuessed;
     const state: ProgramState = {
       key,
       location,
-      status: hasEnded ? 'ended' : mustLeave && !mayRest ? 'waiting' : 'idle',
-      waitingRegions: mayRest ? undefined : regions,
+      status: hasEnded ? 'ended' : mustLeave && !mayIdle ? 'waiting' : 'idle',
+      waitingRegions: mayIdle ? undefined : regions,
       defects,
       gaps: [...bounds, ...gaps],
       steps() {
-        if (isOver) return [];
+        if (isTerminal) return [];
         if (!hangs.has(at)) hangs.set(at, hangSteps(env, at, location));
         const all =
           crashes < samples.bounds.crashes ? [...moves, crashMove(env, at, ghost)] : moves;
         const steps = all.map((move) =>
-          Object.assign(move, { next: () => take(at, ghost, JSON.stringify(move.event), move) }),
+          Object.assign(move, {
+            next: () => takeStep(at, ghost, JSON.stringify(move.event), move),
+          }),
         );
         return hasLostTimers ? steps : [...steps, ...(hangs.get(at) ?? [])];
       },
@@ -186,17 +192,17 @@ export function machineProgram(
     starts: () =>
       (samples.input ?? [undefined]).map((input, index) => ({
         text: input === undefined ? '' : `the machine starts with the input ${formatValue(input)}`,
-        state: take(undefined, initialGhost, `start ${index}`, {
+        state: takeStep(undefined, initialGhost, `start ${index}`, {
           act() {
             if (samples.input === undefined) runtime.startWithoutInput(machine);
-            else runtime.tree.start(machine, { input: copyOf(input) });
+            else runtime.tree.start(machine, { input: deepCopy(input) });
             return { defects: structure.machines.flatMap(definitionDefects) };
           },
         }),
       })),
     resume(stored) {
       const persisted = stored as Persisted;
-      return take(undefined, persisted.ghost, `resume ${persisted.id}`, {
+      return takeStep(undefined, persisted.ghost, `resume ${persisted.id}`, {
         act: () => resume(env, persisted),
       });
     },
@@ -220,7 +226,7 @@ function noteUnknownSource(
   // Children of the root need no `sends` sample: the root can receive the same events from outside.
   const isSource = kind === 'callback' || kind === 'event observable';
   if (isSource && actor._parent !== root && !options.sends.has(name))
-    runtime.want('sends', name, `${name} may send events to its parent`);
+    runtime.requestSample('sends', name, `${name} may send events to its parent`);
   if (kind !== 'machine' || actor !== root) return;
   for (const pattern of snapshot.machine.events as readonly string[])
     if (
@@ -293,9 +299,12 @@ function violations(
   { ledger }: Ghost,
 ) {
   const { status } = snapshot;
-  if (status === 'error') return effects.atFailure(ledger);
+  if (status === 'error') return effects.defectsAtFailure(ledger);
   const hasFailed =
     status === 'done' &&
     (options.failed?.(snapshot) ?? failureNames.test(leavesOf(activeNodes(snapshot))));
-  return [...effects.violations(ledger, snapshot), ...(hasFailed ? effects.atFailure(ledger) : [])];
+  return [
+    ...effects.violations(ledger, snapshot),
+    ...(hasFailed ? effects.defectsAtFailure(ledger) : []),
+  ];
 }

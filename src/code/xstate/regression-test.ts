@@ -64,15 +64,15 @@ function testSource(
     return step;
   });
   const lines = steps.flatMap((step) => statementOf(env, step));
-  const ending = assertionOf(env, defect, steps, state, lines.at(-1) ?? '');
+  const assertion = assertionOf(env, defect, steps, state, lines.at(-1) ?? '');
   const title = `${defect.rule}: ${defect.subject}`;
-  if (ending === undefined) return `// No finite test shows ${literal(title)}.\n`;
+  if (assertion === undefined) return `// No finite test shows ${literal(title)}.\n`;
   const input = env.samples.input === undefined ? '' : literal(env.samples.input[start]);
   const body = [
     `// ${defect.what.replace(/\s/g, ' ')}`,
     `const run = host(${input});`,
     ...lines.slice(0, -1),
-    ...ending,
+    ...assertion,
   ];
   return [
     `test(${literal(title)}, async () => {`,
@@ -135,12 +135,12 @@ function assertionOf(
         `expect(run.effects[${name}]).toBe(before);`,
       ];
     case 'missing-compensation': {
-      const undo = literal(env.effects.compensations.get(subject));
+      const compensationList = literal(env.effects.compensations.get(subject));
       const isOver = "run.snapshot().status !== 'active'";
       return [
         lastLine,
         `const later = run.started.slice(run.started.lastIndexOf(${name}));`,
-        `expect(${isOver} && !${undo}.some((undo) => later.includes(undo))).toBe(false);`,
+        `expect(${isOver} && !${compensationList}.some((undo) => later.includes(undo))).toBe(false);`,
       ];
     }
     case 'abandoned-call': {

@@ -112,11 +112,11 @@ export function resume(env: Environment, persisted: Persisted): Outcome {
   restore(env, persisted, true);
   const at = env.runtime.tree.checkpoint();
   const defects: Defect[] = [];
-  const add = (subject: string, why: string): unknown =>
+  const add = (subject: string, reason: string): unknown =>
     defects.push({
       rule: 'incompatible-deployment',
       subject,
-      what: `the new version cannot resume a snapshot: ${why}`,
+      what: `the new version cannot resume a snapshot: ${reason}`,
     });
   const { status, error } = at.snapshot;
   if (status === 'error')

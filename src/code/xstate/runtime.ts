@@ -33,7 +33,7 @@ export class Runtime {
   readonly pinned = new Set<string>();
   readonly opaque = new Set<string>();
   /** The missing samples that the machine needed, such as `input` or `events.PAY`, each with the fields read. */
-  readonly wanted = new Map<string, Set<string>>();
+  readonly missingSamples = new Map<string, Set<string>>();
   /** Skipped actions on which the machine seems to depend. */
   readonly suspects = new Set<string>();
   #gaps: Gap[] = [];
@@ -43,7 +43,7 @@ export class Runtime {
   #transitions = 0;
   readonly #initialContexts: (() => void)[] = [];
   readonly #logics = new Map<AnyStateMachine, AnyActorLogic>();
-  readonly #affects = new WeakMap<object, boolean>();
+  readonly #affectsMachineCache = new WeakMap<object, boolean>();
 
   readonly #errors = new Map<string, Error>();
   readonly #promises: readonly string[];
@@ -72,9 +72,9 @@ export class Runtime {
   }
 
   /**
-   * Restores the checkpoint `from` and runs `work`. Returns its result, and the gaps (such as missing samples) it hit.
+   * Restores the checkpoint `from` and runs `callback`. Returns its result, and the gaps (such as missing samples) it hit.
    */
-  step<T>(from: Checkpoint | undefined, work: () => T): { result: T; gaps: readonly Gap[] } {
+  step<T>(from: Checkpoint | undefined, callback: () => T): { result: T; gaps: readonly Gap[] } {
     const usage = { pinned: this.pinned, missing: new Set<string>() };
     const gaps: Gap[] = [];
     this.#gaps = gaps;
@@ -82,7 +82,7 @@ export class Runtime {
     this.#lacksInput = false;
     from?.restore();
     try {
-      const result = withPinnedValues(usage, (uuid) => from?.key.includes(uuid) === true, work);
+      const result = withPinnedValues(usage, (uuid) => from?.key.includes(uuid) === true, callback);
       for (const name of usage.missing)
         this.gap('unsupported', `the machine uses "${name}", which is not installed; install it`);
       return { result, gaps };
@@ -96,10 +96,10 @@ export class Runtime {
   }
 
   /** Records that `section[name]` is missing from the samples. `field` is the field that was read from it. */
-  want(section: string, name: string, what: string, field?: string): void {
+  requestSample(section: string, name: string, what: string, field?: string): void {
     const path = name === '' ? section : `${section}.${name}`;
-    const fields = this.wanted.get(path) ?? new Set();
-    this.wanted.set(path, field === undefined ? fields : fields.add(field));
+    const fields = this.missingSamples.get(path) ?? new Set();
+    this.missingSamples.set(path, field === undefined ? fields : fields.add(field));
     this.gap(
       'sample',
       `${what}; add ${/^[\w$]*$/.test(name) ? path : `${section}['${name}']`} to the samples`,
@@ -109,29 +109,30 @@ export class Runtime {
   /** Starts the machine without an input, and detects whether it reads one. */
   startWithoutInput(machine: AnyStateMachine): void {
     this.#lacksInput = true;
-    const input = new Proxy({}, { get: () => void this.#wantInput() });
+    const input = new Proxy({}, { get: () => void this.#requestInput() });
     this.tree.start(machine, { input });
   }
 
   /** An event without a payload, which detects any attempt to read one. */
   bareEvent(type: string): AnyEventObject {
-    const want = (field?: string): void =>
-      this.want('events', type, `the payload of ${type} is read`, field);
+    const requestSample = (field?: string): void =>
+      this.requestSample('events', type, `the payload of ${type} is read`, field);
     return new Proxy(
       { type },
       {
         get(event, field) {
-          if (typeof field === 'string' && !(field in event) && !probedKeys.has(field)) want(field);
+          if (typeof field === 'string' && !(field in event) && !probedKeys.has(field))
+            requestSample(field);
           return Reflect.get(event, field);
         },
         has(event, field) {
           if (typeof field === 'string' && !(field in event) && !internalChecks.has(field))
-            want(field);
+            requestSample(field);
           return field in event;
         },
         // A spread reads every field.
         ownKeys: (event) => {
-          if (this.#transitions > 0) want();
+          if (this.#transitions > 0) requestSample();
           return Reflect.ownKeys(event);
         },
       },
@@ -143,14 +144,14 @@ export class Runtime {
    * reads a field that only some errors have.
    */
   defaultError(name: string, actorId: string): Error {
-    const want = (): void =>
-      this.want('errors', name, `the machine depends on the error of ${name}`);
-    this.watch(`xstate.error.actor.${actorId}`, 'error', want, true);
-    const known = this.#errors.get(name);
-    if (known !== undefined) return known;
+    const requestSample = (): void =>
+      this.requestSample('errors', name, `the machine depends on the error of ${name}`);
+    this.watch(`xstate.error.actor.${actorId}`, 'error', requestSample, true);
+    const cached = this.#errors.get(name);
+    if (cached !== undefined) return cached;
     const get = (prototype: object, field: string | symbol, error: unknown): unknown => {
       const isAbsent = typeof field === 'string' && !(field in prototype) && !probedKeys.has(field);
-      if (isAbsent && this.#transitions > 0) want();
+      if (isAbsent && this.#transitions > 0) requestSample();
       return Reflect.get(prototype, field, error);
     };
     const error = Object.setPrototypeOf(
@@ -166,13 +167,14 @@ export class Runtime {
     this.#unsampled = { type, field, read, inGuards };
   }
 
-  #wantInput(): void {
-    this.want('input', '', 'the input of the machine is read');
+  #requestInput(): void {
+    this.requestSample('input', '', 'the input of the machine is read');
   }
 
   #suspect(name: string, action: object): void {
-    if (!this.#affects.has(action)) this.#affects.set(action, mayAffectMachine(action));
-    if (this.#affects.get(action) !== true) return;
+    if (!this.#affectsMachineCache.has(action))
+      this.#affectsMachineCache.set(action, mayAffectMachine(action));
+    if (this.#affectsMachineCache.get(action) !== true) return;
     this.suspects.add(name);
     this.gap(
       'sample',
@@ -184,13 +186,13 @@ export class Runtime {
    * An instrumented copy of the machine: it reports reads of missing samples, and bounds eventless transition loops.
    */
   #logicOf(original: AnyStateMachine): AnyActorLogic {
-    const known = this.#logics.get(original);
-    if (known !== undefined) return known;
+    const cached = this.#logics.get(original);
+    if (cached !== undefined) return cached;
     const { config, implementations } = original;
     const options = { maxIterations: 10_000, ...config.options };
-    const context = this.#watched(config.context);
+    const context = this.#watchContext(config.context);
     const Machine = original.constructor as new (...args: readonly unknown[]) => AnyStateMachine;
-    const machine = new Machine({ ...config, options, context }, this.#completed(implementations));
+    const machine = new Machine({ ...config, options, context }, this.#withStubs(implementations));
     const transition: AnyActorLogic['transition'] = (snapshot, event, scope) => {
       const watched = this.#unsampled?.type === event.type ? this.#unsampled : undefined;
       const get = (target: AnyEventObject, field: string | symbol): unknown => {
@@ -217,7 +219,7 @@ export class Runtime {
    * Adds stubs for missing guards and actors, which the application may provide later. A missing implementation makes
    * the search incomplete instead of throwing.
    */
-  #completed(given: AnyStateMachine['implementations']): object {
+  #withStubs(provided: AnyStateMachine['implementations']): object {
     const missingGuard = (name: string) => (): boolean => {
       this.gap(
         'sample',
@@ -226,7 +228,7 @@ export class Runtime {
       return false;
     };
     const actorFor = (name: string): unknown => {
-      const logic = given.actors[name];
+      const logic = provided.actors[name];
       if (!isUnknownLogic(logic)) return logic;
       if (this.#promises.includes(name)) return anyPromise;
       this.gap(
@@ -236,15 +238,15 @@ export class Runtime {
       return anyReducer;
     };
     return {
-      ...given,
-      guards: new Proxy(given.guards, {
+      ...provided,
+      guards: new Proxy(provided.guards, {
         get: (guards, name: string) => guards[name] ?? missingGuard(name),
       }),
-      actors: new Proxy(given.actors, { get: (_, name: string) => actorFor(name) }),
+      actors: new Proxy(provided.actors, { get: (_, name: string) => actorFor(name) }),
     };
   }
 
-  #watched(context: unknown): unknown {
+  #watchContext(context: unknown): unknown {
     if (typeof context !== 'function') {
       // All actors of a machine share this object, and a step may change it in place.
       fingerprint(context, (object) => void this.#initialContexts.push(checkpointOf(object)));
@@ -252,7 +254,9 @@ export class Runtime {
     }
     return (args: { readonly self: unknown }): unknown => {
       if (!this.#lacksInput || args.self !== this.tree.root) return context(args);
-      return context(Object.defineProperty({ ...args }, 'input', { get: () => this.#wantInput() }));
+      return context(
+        Object.defineProperty({ ...args }, 'input', { get: () => this.#requestInput() }),
+      );
     };
   }
 }

@@ -7,7 +7,7 @@ import { uuidPrefix } from '../pinned.ts';
 import type { Defect, ProgramStep } from '../program.ts';
 import type { ResolvedSamples } from '../samples.ts';
 import type { Actor, Checkpoint, LiveActor, Timer } from './actor-tree.ts';
-import { copyOf } from './heap.ts';
+import { deepCopy } from './heap.ts';
 import type { MachineOptions } from './options.ts';
 import type { Runtime } from './runtime.ts';
 import type { Structure } from './structure.ts';
@@ -54,15 +54,15 @@ export interface Move extends Omit<ProgramStep, 'next'> {
   readonly act?: () => Outcome;
 }
 
-type Place = { readonly nth?: number };
+type Ordinal = { readonly nth?: number };
 
 /** The position of an actor among the live actors with the same name; empty for the first. */
-function placeOf(live: readonly LiveActor[], one: LiveActor): Place {
+function ordinalOf(live: readonly LiveActor[], one: LiveActor): Ordinal {
   const nth = live.filter(({ name }) => name === one.name).indexOf(one);
   return nth === 0 ? {} : { nth };
 }
 
-const instanceName = (name: string, { nth }: Place): string =>
+const instanceName = (name: string, { nth }: Ordinal): string =>
   nth ? `${name} (${nth + 1})` : name;
 const sampleAt = (sample: number): { sample?: number } => (sample === 0 ? {} : { sample });
 
@@ -91,7 +91,7 @@ export function requestOf(input: unknown): string {
 function failureMoves(
   env: Environment,
   one: LiveActor,
-  place: Place,
+  ordinal: Ordinal,
   outcome: string,
   changes: Move['changes'] = {},
   settles?: number,
@@ -100,14 +100,14 @@ function failureMoves(
   const type = kind === 'promise' ? 'xstate.promise.reject' : 'xstate.observable.error';
   const errors = env.samples.errors.get(name);
   return (errors ?? [undefined]).map((sample, index) => ({
-    event: { type: 'reject', call: name, ...place, ...sampleAt(index) },
-    text: `${instanceName(name, place)} ${outcome}${errors ? ` with ${formatValue(sample)}` : ''}`,
+    event: { type: 'reject', call: name, ...ordinal, ...sampleAt(index) },
+    text: `${instanceName(name, ordinal)} ${outcome}${errors ? ` with ${formatValue(sample)}` : ''}`,
     data: sample,
     changes,
     settles,
     kind: 'fault',
     act() {
-      const error = errors ? copyOf(sample) : env.runtime.defaultError(name, actor.id);
+      const error = errors ? deepCopy(sample) : env.runtime.defaultError(name, actor.id);
       actor.send({ type, data: error });
       return { rejected: { name, error } };
     },
@@ -117,7 +117,7 @@ function failureMoves(
 function promiseMoves(
   env: Environment,
   one: LiveActor,
-  place: Place,
+  ordinal: Ordinal,
   ghost: Ghost,
   index: number,
 ): Move[] {
@@ -127,7 +127,7 @@ function promiseMoves(
   const hasEffect = effective.includes(index);
   const request = requestOf(snapshot.input);
   const outputs = samples.outputs.get(name)?.(snapshot.input);
-  const who = instanceName(name, place);
+  const subject = instanceName(name, ordinal);
   const effect = hasEffect
     ? { ledger: effects.confirm(ledger, name, request), defects: [] }
     : effects.takeEffect(ledger, name, request, true);
@@ -140,28 +140,35 @@ function promiseMoves(
     defects: [...effect.defects, ...overtaken.map((call) => lateEffect(call, name))],
   };
   const moves: Move[] = (outputs ?? [undefined]).map((output, sample) => ({
-    event: { type: 'resolve', call: name, ...place, ...sampleAt(sample) },
+    event: { type: 'resolve', call: name, ...ordinal, ...sampleAt(sample) },
     changes,
     settles: index,
-    text: `${who} resolves${output === undefined ? '' : ` with ${formatValue(output)}`}`,
+    text: `${subject} resolves${output === undefined ? '' : ` with ${formatValue(output)}`}`,
     data: output,
     act() {
       if (outputs === undefined)
         runtime.watch(`xstate.done.actor.${actor.id}`, 'output', () =>
-          runtime.want('outputs', name, `the output of ${name} is read`),
+          runtime.requestSample('outputs', name, `the output of ${name} is read`),
         );
-      actor.send({ type: 'xstate.promise.resolve', data: copyOf(output) });
+      actor.send({ type: 'xstate.promise.resolve', data: deepCopy(output) });
       return {};
     },
   }));
   const outcome = hasEffect ? 'rejects: its response is lost' : 'rejects';
   moves.push(
-    ...failureMoves(env, one, place, outcome, { ledger: effects.attempted(ledger, name) }, index),
+    ...failureMoves(
+      env,
+      one,
+      ordinal,
+      outcome,
+      { ledger: effects.recordAttempt(ledger, name) },
+      index,
+    ),
   );
   if (!hasEffect && effects.mayLoseResponse(ledger, name))
     moves.push({
-      event: { type: 'effect', call: name, ...place },
-      text: `${who} takes effect, and its response is on its way`,
+      event: { type: 'effect', call: name, ...ordinal },
+      text: `${subject} takes effect, and its response is on its way`,
       kind: 'fault',
       changes: {
         effective: [...effective, index],
@@ -179,39 +186,39 @@ const lateEffect = (call: string, compensation: string): Defect => ({
 });
 
 /** The possible moves of a callback or observable actor. */
-function sourceMoves(env: Environment, one: LiveActor, place: Place, send: Sender): Move[] {
+function sourceMoves(env: Environment, one: LiveActor, ordinal: Ordinal, send: Sender): Move[] {
   const { samples, options, runtime } = env;
   const { name, actor, kind, snapshot } = one;
   const parent = actor._parent as Actor;
-  const who = instanceName(name, place);
+  const subject = instanceName(name, ordinal);
   const moves = (options.sends.get(name) ?? []).flatMap((event, index) =>
     send(parent, event.type, {
-      event: { type: 'emit', call: name, ...place, ...sampleAt(index) },
-      text: `${who} sends ${formatValue(event)}`,
+      event: { type: 'emit', call: name, ...ordinal, ...sampleAt(index) },
+      text: `${subject} sends ${formatValue(event)}`,
       data: event,
-      payload: () => copyOf(event),
+      payload: () => deepCopy(event),
     }),
   );
   const values = samples.outputs.get(name)?.(snapshot.input);
   if (kind === 'observable')
     for (const [index, value] of (values ?? [undefined]).entries())
       moves.push({
-        event: { type: 'next', call: name, ...place, ...sampleAt(index) },
-        text: `${who} emits ${formatValue(value)}`,
+        event: { type: 'next', call: name, ...ordinal, ...sampleAt(index) },
+        text: `${subject} emits ${formatValue(value)}`,
         data: value,
         act() {
           if (values === undefined)
             runtime.watch(`xstate.snapshot.${actor.id}`, 'snapshot', () =>
-              runtime.want('outputs', name, `the values of ${name} are read`),
+              runtime.requestSample('outputs', name, `the values of ${name} are read`),
             );
-          actor.send({ type: 'xstate.observable.next', data: copyOf(value) });
+          actor.send({ type: 'xstate.observable.next', data: deepCopy(value) });
           return {};
         },
       });
   if (kind !== 'callback')
     moves.push({
-      event: { type: 'complete', call: name, ...place },
-      text: `${who} completes`,
+      event: { type: 'complete', call: name, ...ordinal },
+      text: `${subject} completes`,
       act() {
         actor.send({ type: 'xstate.observable.complete' });
         return {};
@@ -223,7 +230,7 @@ function sourceMoves(env: Environment, one: LiveActor, place: Place, send: Sende
     `xstate.error.actor.${actor.id}`,
   );
   const canFail = kind !== 'callback' || isExpected || samples.errors.has(name);
-  return canFail ? [...moves, ...failureMoves(env, one, place, 'fails')] : moves;
+  return canFail ? [...moves, ...failureMoves(env, one, ordinal, 'fails')] : moves;
 }
 
 const externalEventCache = new WeakMap<Environment, Map<AnyStateMachine, readonly string[]>>();
@@ -233,9 +240,9 @@ const externalEventCache = new WeakMap<Environment, Map<AnyStateMachine, readonl
  * send.
  */
 export function externalEvents(env: Environment, machine: AnyStateMachine): readonly string[] {
-  const known = externalEventCache.get(env) ?? new Map<AnyStateMachine, readonly string[]>();
-  externalEventCache.set(env, known);
-  if (!known.has(machine)) {
+  const cache = externalEventCache.get(env) ?? new Map<AnyStateMachine, readonly string[]>();
+  externalEventCache.set(env, cache);
+  if (!cache.has(machine)) {
     const { samples, options, structure } = env;
     const fromSources = [...options.sends.values()].flat().map(({ type }) => type);
     const original = [...env.runtime.machines].find(([, copy]) => copy.root === machine.root)?.[0];
@@ -247,12 +254,12 @@ export function externalEvents(env: Environment, machine: AnyStateMachine): read
       if (/^xstate\.|\*$|^$/.test(type) || fromSources.includes(type)) return false;
       return !structure.isSentByOther(original ?? machine, type);
     };
-    known.set(
+    cache.set(
       machine,
       [...new Set([...machine.events, ...samples.events.keys()])].filter(isExternal),
     );
   }
-  return known.get(machine) as readonly string[];
+  return cache.get(machine) as readonly string[];
 }
 
 /** Whether these states may react to the event. A state with an eventless transition may react to any event. */
@@ -317,22 +324,22 @@ export function movesAt(
   };
   const moves = live.flatMap((one, position): readonly Move[] => {
     const { kind, actor, name, snapshot } = one;
-    const place = placeOf(live, one);
-    if (kind === 'promise') return promiseMoves(env, one, place, ghost, position);
+    const ordinal = ordinalOf(live, one);
+    if (kind === 'promise') return promiseMoves(env, one, ordinal, ghost, position);
     if (kind === 'reducer' || kind === 'custom') return [];
-    if (kind !== 'machine') return sourceMoves(env, one, place, send);
-    const to = actor === root ? {} : { to: name, ...place };
+    if (kind !== 'machine') return sourceMoves(env, one, ordinal, send);
+    const to = actor === root ? {} : { to: name, ...ordinal };
     return externalEvents(env, snapshot.machine).flatMap((type) => {
       const payloads = samples.events.get(type);
       return (payloads ?? [{}]).flatMap((payload, index) =>
         send(actor, type, {
           event: { type: 'send', event: type, ...to, ...sampleAt(index) },
-          text: `${type}${Object.keys(payload ?? {}).length > 0 ? ` ${formatValue(payload)}` : ''} is sent${actor === root ? '' : ` to ${instanceName(name, place)}`}`,
+          text: `${type}${Object.keys(payload ?? {}).length > 0 ? ` ${formatValue(payload)}` : ''} is sent${actor === root ? '' : ` to ${instanceName(name, ordinal)}`}`,
           data: { type, ...(payload as object) },
           payload: () =>
             payloads === undefined
               ? runtime.bareEvent(type)
-              : { ...copyOf(payload as object), type },
+              : { ...deepCopy(payload as object), type },
         }),
       );
     });

@@ -12,7 +12,7 @@ export function summaryOf(env: Environment, isComplete: boolean): Summary {
   const { crashes, events } = samples.bounds;
   const machines = [...runtime.machines.values()];
   const pairs = [...effects.compensations].map(
-    ([name, undo]) => `${undo.join(' or ')} undoes ${name}`,
+    ([name, compensations]) => `${compensations.join(' or ')} undoes ${name}`,
   );
   const idempotent = [...structure.actors].flatMap(([name, kind]) =>
     kind === 'promise' && effects.isIdempotent(name) ? [name] : [],
@@ -98,8 +98,8 @@ function guardName({ guard, eventType }: AnyTransitionDefinition): string {
 }
 
 function skeletonOf(env: Environment, machines: readonly AnyStateMachine[]): Skeleton {
-  const { wanted, suspects } = env.runtime;
-  const named = (field: string): readonly string[] =>
+  const { missingSamples: wanted, suspects } = env.runtime;
+  const namesIn = (field: string): readonly string[] =>
     [...wanted.keys()].flatMap((path) =>
       path.startsWith(`${field}.`) ? [path.slice(field.length + 1)] : [],
     );
@@ -117,8 +117,8 @@ function skeletonOf(env: Environment, machines: readonly AnyStateMachine[]): Ske
       kind === 'promise' || kind === 'observable' ? [name] : [],
     ),
     lines: [
-      ...line('errors', named('errors'), "[new Error('failed')]"),
-      ...line('sends', named('sends'), '[]'),
+      ...line('errors', namesIn('errors'), "[new Error('failed')]"),
+      ...line('sends', namesIn('sends'), '[]'),
       ...line('actions', [...suspects], "'run'"),
     ],
     type: 'MachineSamples',

@@ -22,37 +22,37 @@ export const nondeterminismGap: Gap = {
 export class Transitions {
   readonly #runtime: Runtime;
   readonly #checkpoints = new Map<string, Checkpoint>();
-  readonly #known = new Map<Checkpoint | undefined, Map<string, Transition>>();
+  readonly #cache = new Map<Checkpoint | undefined, Map<string, Transition>>();
   readonly #counts = new Map<string, number>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
   }
 
-  /** Runs `act` from a checkpoint, memoized by the label `step`. Without `act`, the tree stays as it is. */
-  take(from: Checkpoint | undefined, step: string, act: (() => Outcome) | undefined): Transition {
-    if (act === undefined) {
+  /** Runs `run` from a checkpoint, memoized by the label `step`. Without `run`, the tree stays as it is. */
+  take(from: Checkpoint | undefined, step: string, run: (() => Outcome) | undefined): Transition {
+    if (run === undefined) {
       const at = from as Checkpoint;
       return { at, moved: at.live.map((_, index) => index), unhandled: undefined, gaps: [] };
     }
-    const known = this.#known.get(from) ?? new Map<string, Transition>();
-    this.#known.set(from, known);
-    if (!known.has(step)) known.set(step, this.#computed(from, step, act));
-    return known.get(step) as Transition;
+    const cache = this.#cache.get(from) ?? new Map<string, Transition>();
+    this.#cache.set(from, cache);
+    if (!cache.has(step)) cache.set(step, this.#compute(from, step, run));
+    return cache.get(step) as Transition;
   }
 
   /**
    * Computes a transition. The 1st, 32nd, 1024th ... step of each kind runs twice, to detect state outside the actors.
    */
-  #computed(from: Checkpoint | undefined, step: string, act: () => Outcome): Transition {
+  #compute(from: Checkpoint | undefined, step: string, run: () => Outcome): Transition {
     const runtime = this.#runtime;
-    const once = () =>
-      runtime.step(from, () => ({ outcome: act(), at: runtime.tree.checkpoint() }));
+    const runOnce = () =>
+      runtime.step(from, () => ({ outcome: run(), at: runtime.tree.checkpoint() }));
     const kind = `${from?.snapshot._nodes?.at(-1)?.id} ${step}`;
     const count = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, count);
-    const trial = Math.log2(count) % 5 === 0 ? once().result.at.key : undefined;
-    const { result, gaps } = once();
+    const trialKey = Math.log2(count) % 5 === 0 ? runOnce().result.at.key : undefined;
+    const { result, gaps } = runOnce();
     const { rejected, ...outcome } = result.outcome;
     const { key, live, snapshot } = result.at;
     if (!this.#checkpoints.has(key)) this.#checkpoints.set(key, result.at);
@@ -63,7 +63,7 @@ export class Transitions {
       unhandled: isUnhandled ? rejected?.name : undefined,
       gaps: [
         ...gaps,
-        ...((trial ?? key) === key ? [] : [nondeterminismGap]),
+        ...((trialKey ?? key) === key ? [] : [nondeterminismGap]),
         ...missingGlobal(result.at),
       ],
       ...outcome,

@@ -24,12 +24,12 @@ export function bindControls(window: Window, explorer: Explorer): void {
 /** What each button does, by its id. */
 function commandsOf(explorer: Explorer) {
   const { page, diagram } = explorer;
-  const action = (name: string) => () => page.act(name);
+  const action = (name: string) => () => page.dispatch(name);
   return {
-    first: () => page.act('jump', { step: 0 }),
+    first: () => page.dispatch('jump', { step: 0 }),
     undo: action('undo'),
     redo: action('redo'),
-    last: () => page.act('jump', { step: explorer.state?.last }),
+    last: () => page.dispatch('jump', { step: explorer.state?.last }),
     'run-on': action('run-on'),
     random: action('random'),
     return: action('return'),
@@ -41,11 +41,11 @@ function commandsOf(explorer: Explorer) {
     fit: () => diagram.fit(),
     find() {
       const property = page.byId<HTMLSelectElement>('property').value;
-      if (explorer.state?.canSearch) page.act('find', property === '' ? {} : { property });
+      if (explorer.state?.canSearch) page.dispatch('find', property === '' ? {} : { property });
     },
     'to-difference'() {
       const { last = 0, comparison } = explorer.state ?? {};
-      page.act('jump', { step: Math.min(last, (comparison?.same ?? 0) + 1) });
+      page.dispatch('jump', { step: Math.min(last, (comparison?.same ?? 0) + 1) });
     },
   };
 }
@@ -82,19 +82,20 @@ function bindPosition(explorer: Explorer): void {
   const { page, api } = explorer;
   // The slider may keep moving while a step is drawn, so only its latest position is used.
   let requested = 0;
-  const slide = (): void => {
-    if (explorer.isBusy) setTimeout(slide, 30);
-    else if (requested !== explorer.state?.position) page.act('jump', { step: requested });
+  const seekToSlider = (): void => {
+    if (explorer.isBusy) setTimeout(seekToSlider, 30);
+    else if (requested !== explorer.state?.position) page.dispatch('jump', { step: requested });
   };
   page.input('slider').addEventListener('input', () => {
     requested = Number(page.input('slider').value);
-    slide();
+    seekToSlider();
   });
   const picture = page.byId<HTMLImageElement>('picture');
   picture.addEventListener('click', ({ offsetY }) => {
     const y = (offsetY * picture.naturalHeight) / picture.clientHeight;
     api.moments().then(
-      (moments) => page.act('jump', { step: moments.findLast((one) => one.y <= y)?.step ?? 0 }),
+      (moments) =>
+        page.dispatch('jump', { step: moments.findLast((one) => one.y <= y)?.step ?? 0 }),
       (error) => explorer.showError(error),
     );
   });
@@ -103,18 +104,18 @@ function bindPosition(explorer: Explorer): void {
 function bindFields({ page }: Explorer): void {
   const onChange = (id: string, handle: (field: HTMLInputElement) => void): void =>
     page.input(id).addEventListener('change', () => handle(page.input(id)));
-  onChange('timing', ({ value }) => page.act('settings', { timing: value }));
-  onChange('faults', ({ checked }) => page.act('settings', { faults: checked }));
-  onChange('limited', ({ checked }) => page.act('settings', { limited: checked }));
-  onChange('max-states', ({ value }) => page.act('settings', { maxStates: Number(value) }));
+  onChange('timing', ({ value }) => page.dispatch('settings', { timing: value }));
+  onChange('faults', ({ checked }) => page.dispatch('settings', { faults: checked }));
+  onChange('limited', ({ checked }) => page.dispatch('settings', { limited: checked }));
+  onChange('max-states', ({ value }) => page.dispatch('settings', { maxStates: Number(value) }));
   onChange('seed', ({ value }) => {
     const seed = value.trim();
-    page.act('settings', { seed: /^-?\d{1,15}$/.test(seed) ? Number(seed) : seed });
+    page.dispatch('settings', { seed: /^-?\d{1,15}$/.test(seed) ? Number(seed) : seed });
   });
   onChange('other', async (field) => {
     const file = field.files?.[0];
     field.value = '';
-    if (file !== undefined) page.act('compare', { run: await file.text(), name: file.name });
+    if (file !== undefined) page.dispatch('compare', { run: await file.text(), name: file.name });
   });
 }
 

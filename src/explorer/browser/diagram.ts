@@ -44,8 +44,8 @@ export class SpaceTimeDiagram {
   }
 
   #resize(): void {
-    const fitting = this.#fittingScale();
-    const scale = this.#zoom ?? Math.min(1, fitting);
+    const fittingScale = this.#fittingScale();
+    const scale = this.#zoom ?? Math.min(1, fittingScale);
     for (const id of ['picture', 'names', 'heads'])
       this.#page.byId(id).style.width = `${this.#picture.naturalWidth * scale}px`;
     // A sticky, cropped copy of the picture keeps the node names visible.

@@ -35,13 +35,13 @@ function appendAll(parent: Element, children: readonly Child[]): void {
 /** The page interface that the drawing functions use. */
 export class Page {
   readonly document: Document;
-  readonly act: (name: string, body?: ActionBody) => void;
+  readonly dispatch: (name: string, body?: ActionBody) => void;
   /** Which `<details>` elements the user has opened or closed, so that a redraw preserves their state. */
   readonly #open = new Map<string, boolean>();
 
-  constructor(document: Document, act: Page['act']) {
+  constructor(document: Document, dispatch: Page['dispatch']) {
     this.document = document;
-    this.act = act;
+    this.dispatch = dispatch;
   }
 
   byId<T extends HTMLElement = HTMLElement>(id: string): T {

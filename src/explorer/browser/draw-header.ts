@@ -61,7 +61,7 @@ export function drawFinding(page: Page, { finding }: PageState): void {
       note && el('span', { class: 'faint' }, [` – ${note}`]),
       hasRun &&
         button({ class: 'small', 'data-key': `show ${name}` }, ['Show on the path'], () =>
-          page.act('show', { property: name }),
+          page.dispatch('show', { property: name }),
         ),
     ]),
   );

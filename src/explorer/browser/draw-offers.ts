@@ -9,7 +9,7 @@ export function drawOffers(page: Page, { offers: groups, fewCuts }: PageState): 
   const steps = groups.filter(({ nature }) => nature !== 'fault').flatMap(({ offers }) => offers);
   const numbered = steps.slice(0, 9);
   const firstFault = groups.find(({ nature }) => nature === 'fault');
-  const drawn = groups.flatMap((group) => {
+  const elements = groups.flatMap((group) => {
     const items = group.offers.map((offer) =>
       el('li', {}, [offerButton(page, offer, numbered.indexOf(offer) + 1 || undefined)]),
     );
@@ -19,7 +19,7 @@ export function drawOffers(page: Page, { offers: groups, fewCuts }: PageState): 
     ];
   });
   const emptyNote = groups.length === 0 ? 'Nothing can happen' : 'Only faults are enabled';
-  page.fill('offers', [steps.length === 0 && el('p', {}, [`${emptyNote} here.`]), ...drawn]);
+  page.fill('offers', [steps.length === 0 && el('p', {}, [`${emptyNote} here.`]), ...elements]);
 }
 
 function offerGroup(page: Page, group: Group, list: HTMLElement, hasFewCuts: boolean): Child {
@@ -52,5 +52,5 @@ function offerButton(page: Page, offer: Offer, shortcut: number | undefined): Ch
     does && el('span', { class: 'does' }, [does]),
     isAhead && el('span', { class: 'ahead-word' }, [next]),
   ];
-  return button(attributes, children, () => page.act('apply', { offer: index }));
+  return button(attributes, children, () => page.dispatch('apply', { offer: index }));
 }

@@ -28,7 +28,7 @@ function historyItem(
   { step, label, at, nature, marks }: Step,
   position: number,
 ): Child {
-  const place = step === position ? 'here' : step > position ? 'later' : 'past';
+  const positionClass = step === position ? 'here' : step > position ? 'later' : 'past';
   const attributes = {
     'data-key': `step ${step}`,
     'aria-current': step === position ? 'step' : undefined,
@@ -39,8 +39,8 @@ function historyItem(
     at && el('span', { class: 'faint time' }, [` ${at}`]),
     marks.length > 0 && el('span', { class: 'marks' }, [`⚑ ${marks.join(', ')}`]),
   ];
-  return el('li', { class: `${place} ${nature}` }, [
-    button(attributes, children, () => page.act('jump', { step })),
+  return el('li', { class: `${positionClass} ${nature}` }, [
+    button(attributes, children, () => page.dispatch('jump', { step })),
   ]);
 }
 

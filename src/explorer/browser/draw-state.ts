@@ -7,14 +7,14 @@ type NodeView = PageState['nodes'][number];
 
 export function drawState(page: Page, state: PageState, statecharts: Statecharts): void {
   const { nodes, cuts, flight, properties } = state;
-  const orElse = (items: readonly Child[], empty: string): readonly Child[] =>
-    items.length > 0 ? items : [el('li', { class: 'faint' }, [empty])];
+  const orPlaceholder = (items: readonly Child[], placeholder: string): readonly Child[] =>
+    items.length > 0 ? items : [el('li', { class: 'faint' }, [placeholder])];
   const cards = nodes.map((node) => nodeCard(page, node, statecharts));
   page.fill('nodes', cards);
   page.setText('cuts', cuts === '' ? '' : `The network is partitioned: ${cuts}`);
-  page.fill('flight', orElse(flight.map(messageItem), 'no messages'));
+  page.fill('flight', orPlaceholder(flight.map(messageItem), 'no messages'));
   statecharts.draw(state);
-  page.fill('judgements', orElse(properties.map(propertyItem), 'The system declares none.'));
+  page.fill('judgements', orPlaceholder(properties.map(propertyItem), 'The system declares none.'));
 }
 
 function nodeCard(page: Page, node: NodeView, statecharts: Statecharts): Child {

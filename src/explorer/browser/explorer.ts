@@ -28,7 +28,7 @@ export class Explorer {
   constructor(window: Window, api: ExplorerApi) {
     this.#window = window;
     this.api = api;
-    this.page = new Page(window.document, (name, body) => void this.act(name, body));
+    this.page = new Page(window.document, (name, body) => void this.dispatch(name, body));
     this.diagram = new SpaceTimeDiagram(this.page);
     this.#statecharts = new Statecharts(this.page, () => this.#redraw());
   }
@@ -36,7 +36,7 @@ export class Explorer {
   start(): void {
     this.page.setVisible('link', this.api.standalone !== undefined);
     const charts = this.api.charts().then((loaded) => this.#statecharts.load(loaded));
-    for (const work of [charts, this.load()]) work.catch((error) => this.showError(error));
+    for (const promise of [charts, this.load()]) promise.catch((error) => this.showError(error));
   }
 
   /** Draws the run in the fragment of the URL, or else the current state. */
@@ -44,11 +44,11 @@ export class Explorer {
     const fragment = new URLSearchParams(this.#window.location.hash.slice(1));
     const link = fragment.get('run') ?? undefined;
     this.page.document.body.classList.toggle('embedded', fragment.get('view') === 'cluster');
-    const linked =
+    const linkedState =
       link === undefined
         ? undefined
         : await this.api.standalone?.openLink(link).catch((error) => this.showError(error));
-    this.#update(linked ?? (await this.api.state()));
+    this.#update(linkedState ?? (await this.api.state()));
   }
 
   /** Puts the link into the address bar, and returns the whole URL. */
@@ -58,12 +58,12 @@ export class Explorer {
   }
 
   /** Sends an action and draws the response. Ignored while another action is in progress. */
-  async act(name: string, body: ActionBody = {}): Promise<void> {
+  async dispatch(name: string, body: ActionBody = {}): Promise<void> {
     if (this.isBusy || this.isPlaying || this.state === undefined) return;
     this.isBusy = true;
     this.page.document.body.setAttribute('aria-busy', 'true');
     try {
-      this.#update(await this.api.act(name, { ...body, version: this.state.version }));
+      this.#update(await this.api.dispatch(name, { ...body, version: this.state.version }));
       this.page.setText('error', '');
     } catch (error) {
       this.showError(error);

@@ -3,7 +3,7 @@ import type { ActionBody, ExplorerApi } from '../api.ts';
 
 export const httpApi: ExplorerApi = {
   state: () => request('/state'),
-  act: (name, body) => request(`/${name}`, body),
+  dispatch: (name, body) => request(`/${name}`, body),
   cluster: (body) => request('/cluster', body),
   finding: () => request('/finding'),
   moments: () => request('/moments'),

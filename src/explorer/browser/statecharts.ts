@@ -78,10 +78,10 @@ function insertSvg(host: HTMLElement, text: string): void {
 
 /** Scrolls `host` to reveal the element. Unlike `scrollIntoView`, this does not scroll the page. */
 function scrollWithin(host: HTMLElement, element: Element): void {
-  const place = element.getBoundingClientRect();
+  const bounds = element.getBoundingClientRect();
   const frame = host.getBoundingClientRect();
-  if (place.left < frame.left || place.right > frame.right)
-    host.scrollLeft += place.left - frame.left - frame.width / 3;
-  if (place.top < frame.top || place.bottom > frame.bottom)
-    host.scrollTop += place.top - frame.top - frame.height / 3;
+  if (bounds.left < frame.left || bounds.right > frame.right)
+    host.scrollLeft += bounds.left - frame.left - frame.width / 3;
+  if (bounds.top < frame.top || bounds.bottom > frame.bottom)
+    host.scrollTop += bounds.top - frame.top - frame.height / 3;
 }

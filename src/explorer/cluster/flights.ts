@@ -45,10 +45,10 @@ export function flightsBetween(
     if (ended !== undefined) ends.set(ended.id, step);
   }
   const moment = (step: number) => ({ step, atUs: times[step] ?? times.at(-1) ?? 0 });
-  const isSet = network.order === 'set';
+  const isSetNetwork = network.order === 'set';
   return [...visible].map(({ id, step, envelope }): Flight => {
     const { source, target, message } = envelope;
-    const end = ends.get(id) ?? (isSet ? step + stepsOnSetNetwork : undefined);
+    const end = ends.get(id) ?? (isSetNetwork ? step + stepsOnSetNetwork : undefined);
     return {
       id,
       from: nodes[source]?.id ?? '',
@@ -58,7 +58,7 @@ export function flightsBetween(
       sent: moment(step),
       ended: end === undefined ? undefined : moment(end),
       isStranded: !ends.has(id),
-      canDrop: !isSet && mayBeLost(network, envelope),
+      canDrop: !isSetNetwork && mayBeLost(network, envelope),
     };
   });
 }

@@ -18,7 +18,7 @@ interface PathHistory {
   /** The properties that have been violated so far, in that order. */
   readonly violated: readonly string[];
   /** The last state in which properties were evaluated. States in the middle of a step are skipped. */
-  readonly judged: State | undefined;
+  readonly lastEvaluated: State | undefined;
   /** The last state of each node in which it was up. */
   readonly lastUp: readonly NodeState[];
 }
@@ -32,11 +32,11 @@ export function framesBetween(
   last: number,
 ): readonly Frame[] {
   const { instance, path } = session;
-  const pasts = historiesUpTo(session, last);
+  const histories = historiesUpTo(session, last);
   return path.slice(first, last + 1).map((visit, offset): Frame => {
     const step = first + offset;
     const { state, entry } = visit;
-    const { violated, lastUp } = pasts[step] as PathHistory;
+    const { violated, lastUp } = histories[step] as PathHistory;
     const before = path[step - 1]?.state;
     return {
       step,
@@ -52,7 +52,7 @@ export function framesBetween(
       cuts: cutLinks(instance, state),
       timers: timersAt(visit),
       status: statusAt(session, step, violated),
-      isBreakpoint: violated.length > 0 && pasts[step - 1]?.violated.length === 0,
+      isBreakpoint: violated.length > 0 && histories[step - 1]?.violated.length === 0,
     };
   });
 }
@@ -77,7 +77,7 @@ function statusAt(
 }
 
 function historiesUpTo({ instance, path }: ExplorerSession, last: number): readonly PathHistory[] {
-  let before: PathHistory = { violated: [], judged: undefined, lastUp: [] };
+  let before: PathHistory = { violated: [], lastEvaluated: undefined, lastUp: [] };
   return path.slice(0, last + 1).map((visit) => {
     before = historyCache.get(visit) ?? historyAfter(instance, before, visit.state);
     historyCache.set(visit, before);
@@ -90,17 +90,17 @@ function historyAfter(instance: Instance, before: PathHistory, state: State): Pa
     node.up ? node : (before.lastUp[index] ?? node),
   );
   if (openImmediateChoices(instance, state).length > 0) return { ...before, lastUp };
-  const previous: View | undefined = before.judged && viewOf(instance, before.judged);
+  const previous: View | undefined = before.lastEvaluated && viewOf(instance, before.lastEvaluated);
   const view = viewOf(instance, state);
   const added = instance.properties.filter(
     (property) =>
       // As in a simulated run, conditional properties (those with `claimedUnder`) are not evaluated.
       property.claimedUnder === undefined &&
       !before.violated.includes(property.name) &&
-      (property.kind !== 'linearizable' || state.history !== before.judged?.history) &&
+      (property.kind !== 'linearizable' || state.history !== before.lastEvaluated?.history) &&
       isViolated(property, previous, view),
   );
   const violated =
     added.length === 0 ? before.violated : [...before.violated, ...added.map(({ name }) => name)];
-  return { violated, judged: state, lastUp };
+  return { violated, lastEvaluated: state, lastUp };
 }

@@ -60,13 +60,13 @@ export function clusterHandler(
   let startUs: number | undefined = atMs * 1000;
   return (request) => {
     const isFirst = request.type === 'frames' && (request.step ?? request.atUs) === undefined;
-    const handled = handleClusterRequest(
+    const result = handleClusterRequest(
       session,
       isFirst && startUs ? { type: 'frames', atUs: startUs } : request,
     );
     startUs = undefined;
-    session = handled.session;
-    return handled.response;
+    session = result.session;
+    return result.response;
   };
 }
 
@@ -118,10 +118,10 @@ function applyRequest(
   return request.type === 'continue' ? goLive(current) : current;
 }
 
-/** Extends the session's path with simulated steps for as long as `wantsMore` returns true for the last step. */
+/** Extends the session's path with simulated steps for as long as `shouldContinue` returns true for the last step. */
 function extendPath(
   session: ExplorerSession,
-  wantsMore: (step: number, atUs: number) => boolean,
+  shouldContinue: (step: number, atUs: number) => boolean,
 ): { readonly session: ExplorerSession; readonly end?: NonNullable<ClusterResponse['end']> } {
   if (!session.isLive)
     return {
@@ -129,13 +129,13 @@ function extendPath(
       end: { canContinue: true, words: 'Play lets the simulator continue from here.' },
     };
   const path = [...session.path];
-  const ended = (words: string) => ({
+  const ended = (message: string) => ({
     session: { ...session, path },
-    end: { canContinue: false, words },
+    end: { canContinue: false, words: message },
   });
   const steps = simulatedSteps({ ...session, position: path.length - 1 });
   try {
-    while (wantsMore(path.length - 1, path.at(-1)?.entry?.atUs ?? 0)) {
+    while (shouldContinue(path.length - 1, path.at(-1)?.entry?.atUs ?? 0)) {
       if (path.length > maxSteps)
         return ended(`The limit of ${maxSteps.toLocaleString('en')} steps is reached.`);
       const { done, value } = steps.next();

@@ -33,8 +33,8 @@ export function nodePanel(
   lastUp: NodeState,
 ): NodePanel {
   const all = lastUp.running.flatMap((running) => processPanel(session, definition, running) ?? []);
-  const hidden = all.length - maxProcesses;
-  const processes = hidden > 0 ? [...all.slice(0, maxProcesses), morePanel(hidden)] : all;
+  const hiddenCount = all.length - maxProcesses;
+  const processes = hiddenCount > 0 ? [...all.slice(0, maxProcesses), morePanel(hiddenCount)] : all;
   const main = all.find(({ hue }) => hue !== undefined) ?? all.find(({ state }) => state !== '');
   return {
     id: definition.id,
@@ -103,8 +103,8 @@ function processPanel(
   definition: NodeDefinition,
   running: RunningProcess,
 ): ProcessPanel | null {
-  const known = panelCache.get(running);
-  if (known !== undefined) return known;
+  const cached = panelCache.get(running);
+  if (cached !== undefined) return cached;
   const { address, state } = running;
   const display = displayOf(session, definition, running);
   const name = display?.state ?? describeValue(state.snapshot.value);
@@ -173,6 +173,6 @@ function hueOf(
 }
 
 function lastCells(cells: readonly DisplayCell[]): readonly DisplayCell[] {
-  const hidden = cells.length - maxCells;
-  return hidden <= 0 ? cells : [{ text: `${hidden} more` }, ...cells.slice(hidden)];
+  const hiddenCount = cells.length - maxCells;
+  return hiddenCount <= 0 ? cells : [{ text: `${hiddenCount} more` }, ...cells.slice(hiddenCount)];
 }

@@ -7,7 +7,7 @@ const backslash = 92;
 const semicolon = 59;
 
 /** Whether the character ends a token: whitespace, a comma, a bracket, `"` or `;`. */
-export function endsWord(code: number): boolean {
+export function endsToken(code: number): boolean {
   return (
     code <= 32 ||
     code === quote ||
@@ -20,9 +20,9 @@ export function endsWord(code: number): boolean {
   );
 }
 
-export function endOfWord(text: string, start: number): number {
+export function endOfToken(text: string, start: number): number {
   let at = start;
-  while (at < text.length && !endsWord(text.charCodeAt(at))) at++;
+  while (at < text.length && !endsToken(text.charCodeAt(at))) at++;
   return at;
 }
 
@@ -61,9 +61,9 @@ export function endOfForm(text: string, start: number): number | undefined {
       const end = endOfString(text, at);
       if (end === undefined) return undefined;
       at = end;
-    } else if (code === backslash) at = endOfWord(text, at + 2);
+    } else if (code === backslash) at = endOfToken(text, at + 2);
     else if (code === hash && text[at + 1] === '<') at = endOfAngles(text, at + 1);
-    else at = endOfWord(text, at + 1);
+    else at = endOfToken(text, at + 1);
     if (depth <= 0) return at;
   }
   return undefined;
@@ -79,7 +79,7 @@ function endOfPrefix(text: string, at: number): number | undefined {
   if ("'@`~".includes(sign)) return at + 1;
   const next = text[at + 1] ?? '';
   if (sign !== '#' || next === '#' || next === '<') return undefined;
-  return /[{("'^]/.test(next) ? at + 1 : endOfWord(text, at + 1);
+  return /[{("'^]/.test(next) ? at + 1 : endOfToken(text, at + 1);
 }
 
 export function endOfString(text: string, start: number): number | undefined {

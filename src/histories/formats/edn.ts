@@ -6,7 +6,14 @@
  */
 import { UserError } from '../../model/data/errors.ts';
 import { canonical, type PlainData } from '../../model/data/plain-data.ts';
-import { countLines, endOfForm, endOfLine, endOfString, endOfWord, endsWord } from './edn-text.ts';
+import {
+  countLines,
+  endOfForm,
+  endOfLine,
+  endOfString,
+  endOfToken,
+  endsToken,
+} from './edn-text.ts';
 import { parseDecimal } from './literals.ts';
 
 /** A parsed EDN form, with its line number. */
@@ -31,7 +38,7 @@ export function readElements(
   source: string,
   fields: ReadonlySet<string>,
 ): readonly Form[] {
-  return new EdnReader(text, source, 1, fields).unwrapped();
+  return new EdnReader(text, source, 1, fields).readUnwrapped();
 }
 
 /** The first form of a text and the text after it. */
@@ -90,12 +97,12 @@ class EdnReader {
     return forms;
   }
 
-  unwrapped(): readonly Form[] {
-    const open = this.#text[this.#afterTags()];
-    if (open !== '[' && open !== '(') return this.rest();
+  readUnwrapped(): readonly Form[] {
+    const opener = this.#text[this.#afterTags()];
+    if (opener !== '[' && opener !== '(') return this.rest();
     this.at = this.#afterTags() + 1;
     const forms: Form[] = [];
-    this.#until(closingBrackets[open] as string, () => forms.push(this.#element() as Form));
+    this.#readUntil(closingBrackets[opener] as string, () => forms.push(this.#element() as Form));
     const after = this.next();
     if (after !== undefined)
       this.#reject(
@@ -127,20 +134,20 @@ class EdnReader {
 
   #form(): PlainData {
     if (++this.#depth > maxDepth) this.#reject(`it is nested more than ${maxDepth} deep`);
-    const value = this.#undepthed();
+    const value = this.#readForm();
     this.#depth--;
     return value;
   }
 
-  #undepthed(): PlainData {
+  #readForm(): PlainData {
     const sign = this.#text[this.at] as string;
     if (sign === '"') return this.#string();
     if (sign === '(' || sign === '[') return this.#list(sign);
     if (sign === '{') return this.#map();
-    if (sign === '#') return this.#dispatched();
-    if (sign === '\\') return this.#literal(endOfWord(this.#text, this.at + 2));
+    if (sign === '#') return this.#readDispatch();
+    if (sign === '\\') return this.#literal(endOfToken(this.#text, this.at + 2));
     if (sign === '^') {
-      this.#leaveOut(this.at + 1);
+      this.#skipForm(this.at + 1);
       return this.#formAfter('^');
     }
     if (sign === ')' || sign === ']' || sign === '}')
@@ -148,10 +155,10 @@ class EdnReader {
     return this.#atom();
   }
 
-  #list(open: string): PlainData[] {
+  #list(opener: string): PlainData[] {
     this.at++;
     const values: PlainData[] = [];
-    this.#until(closingBrackets[open] as string, () => values.push(this.#form()));
+    this.#readUntil(closingBrackets[opener] as string, () => values.push(this.#form()));
     return values;
   }
 
@@ -159,8 +166,8 @@ class EdnReader {
     const start = this.#line;
     const map: Record<string, PlainData> = {};
     this.at++;
-    this.#until('}', () => {
-      const name = this.#nameIn(map, start, prefix);
+    this.#readUntil('}', () => {
+      const name = this.#readKey(map, start, prefix);
       defineKey(map, name, this.#form());
     });
     return map;
@@ -172,23 +179,23 @@ class EdnReader {
     const event: Record<string, PlainData> = {};
     const others: Record<string, PlainData> = {};
     this.at++;
-    this.#until('}', () => {
-      const written = this.#nameIn(event, start);
-      const name = written.replace(/^:/, '');
+    this.#readUntil('}', () => {
+      const raw = this.#readKey(event, start);
+      const name = raw.replace(/^:/, '');
       if (Object.hasOwn(event, name) || Object.hasOwn(others, name))
-        this.#rejectDuplicate(written, start);
+        this.#rejectDuplicate(raw, start);
       if (name === 'error') event.error = this.#firstWord();
       else if (fields.has(name)) event[name] = this.#form();
       else {
         defineKey(others, name, null);
-        this.#leaveOut(this.at);
+        this.#skipForm(this.at);
       }
     });
     return event;
   }
 
   /** The next key of a map, which must be followed by a value. */
-  #nameIn(map: Readonly<Record<string, PlainData>>, start: number, prefix = ''): string {
+  #readKey(map: Readonly<Record<string, PlainData>>, start: number, prefix = ''): string {
     const key = this.#form();
     const name = typeof key === 'string' ? withPrefix(key, prefix) : canonical(key);
     if (Object.hasOwn(map, name)) this.#rejectDuplicate(name, start);
@@ -205,13 +212,13 @@ class EdnReader {
   /**
    * Reads a form that starts with `#`: a set `#{...}`, a namespaced map `#:name{...}`, or a tagged form `#tag form`.
    */
-  #dispatched(): PlainData {
+  #readDispatch(): PlainData {
     const next = this.#text[this.at + 1] ?? '';
     if (next === '{') {
       this.at++;
       return this.#list('{').sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
     }
-    const word = endOfWord(this.#text, this.at + 1);
+    const word = endOfToken(this.#text, this.at + 1);
     const tag = this.#text.slice(this.at, word);
     if (next === ':' && this.#text[word] === '{') {
       this.at = word;
@@ -224,9 +231,9 @@ class EdnReader {
     return this.#formAfter(tag);
   }
 
-  #formAfter(what: string): PlainData {
+  #formAfter(description: string): PlainData {
     this.#skip();
-    if (this.at >= this.#text.length) return this.#reject(`nothing follows the tag ${what}`);
+    if (this.at >= this.#text.length) return this.#reject(`nothing follows the tag ${description}`);
     return this.#form();
   }
 
@@ -243,14 +250,14 @@ class EdnReader {
     const end = endOfString(this.#text, start);
     if (end === undefined) return this.#reject('a string is not terminated');
     this.at = end;
-    const written = this.#text.slice(start + 1, end - 1);
-    const value = written.includes('\\') ? this.#unescaped(written) : written;
+    const raw = this.#text.slice(start + 1, end - 1);
+    const value = raw.includes('\\') ? this.#unescape(raw) : raw;
     this.#line += countLines(this.#text, start, end);
     return value;
   }
 
-  #unescaped(written: string): string {
-    return written.replace(
+  #unescape(raw: string): string {
+    return raw.replace(
       /\\(?:u([0-9a-fA-F]{4})|([0-3]?[0-7]{1,2})|([\s\S]))/g,
       (_, code?: string, octal?: string, sign = ''): string => {
         if (code !== undefined) return String.fromCharCode(Number.parseInt(code, 16));
@@ -262,7 +269,7 @@ class EdnReader {
 
   #atom(): PlainData {
     const start = this.at;
-    this.at = Math.max(endOfWord(this.#text, start), start + 1);
+    this.at = Math.max(endOfToken(this.#text, start), start + 1);
     const word = this.#text.slice(start, this.at);
     if (word === 'nil') return null;
     if (word === 'true' || word === 'false') return word === 'true';
@@ -278,11 +285,11 @@ class EdnReader {
   /** Skips an `:error` value, and returns only its leading keyword or string. */
   #firstWord(): PlainData {
     const start = this.at;
-    this.#leaveOut(start);
+    this.#skipForm(start);
     return errorKeyword(this.#text.slice(start, this.at));
   }
 
-  #leaveOut(start: number): void {
+  #skipForm(start: number): void {
     const end = endOfForm(this.#text, start);
     if (end === undefined)
       return this.#reject(
@@ -293,13 +300,13 @@ class EdnReader {
   }
 
   /** Reads up to the closing bracket, and calls `inner` at the start of each form. */
-  #until(close: string, inner: () => void): void {
+  #readUntil(closer: string, inner: () => void): void {
     const start = this.#line;
     while (true) {
       this.#skip();
       if (this.at >= this.#text.length)
-        this.#reject(`"${close}" is missing; the file may be truncated`, start);
-      if (this.#text[this.at] === close) break;
+        this.#reject(`"${closer}" is missing; the file may be truncated`, start);
+      if (this.#text[this.at] === closer) break;
       inner();
     }
     this.at++;
@@ -316,7 +323,7 @@ class EdnReader {
         this.at += 2;
         this.#skip();
         if (this.at >= text.length) this.#reject('nothing follows #_');
-        this.#leaveOut(this.at);
+        this.#skipForm(this.at);
       } else if (isBlank(code)) this.at++;
       else return;
     }
@@ -338,7 +345,7 @@ export function errorKeyword(text: string): string {
 }
 
 function isBlank(code: number): boolean {
-  return code <= 32 || code === 44 || (code > 127 && endsWord(code));
+  return code <= 32 || code === 44 || (code > 127 && endsToken(code));
 }
 
 /** Adds a key to a map. A plain assignment would not create the key `__proto__`. */

@@ -69,11 +69,11 @@ export function operationsOf(
 
 function callsOf(events: readonly Event[], source: string): readonly Call[] {
   const calls: Call[] = [];
-  const open = new Map<number | string, Call>();
+  const pendingCalls = new Map<number | string, Call>();
   const times = timesOf(events);
   for (const [index, event] of events.entries()) {
     const at = times?.[index] ?? index;
-    const call = open.get(event.process);
+    const call = pendingCalls.get(event.process);
     if (event.type === 'invoke') {
       if (call !== undefined)
         throw new UserError(
@@ -82,12 +82,12 @@ function callsOf(events: readonly Event[], source: string): readonly Call[] {
         );
       const entry = { event, at };
       calls.push(entry);
-      open.set(event.process, entry);
+      pendingCalls.set(event.process, entry);
       continue;
     }
     assertSame(call?.event, event, source);
     if (call !== undefined) call.end = { event, at };
-    open.delete(event.process);
+    pendingCalls.delete(event.process);
   }
   return calls;
 }

@@ -32,34 +32,34 @@ const takesValue = new Set(['write', 'cas', 'put', 'append', 'add', 'enqueue', '
 
 function hasKeys(events: readonly Event[], source: string): boolean {
   let keyed: Event | undefined;
-  let plain: Event | undefined;
-  let open: Event | undefined;
+  let unkeyed: Event | undefined;
+  let ambiguous: Event | undefined;
   for (const event of events) {
     if (event.type !== 'invoke') continue;
     const { f, key, value } = event;
-    if (key !== undefined || !isPair(value)) plain ??= event;
-    else if (f === 'cas' && !isPair(value[1])) plain ??= event;
+    if (key !== undefined || !isPair(value)) unkeyed ??= event;
+    else if (f === 'cas' && !isPair(value[1])) unkeyed ??= event;
     else if (value[1] === null && !takesValue.has(f)) keyed ??= event;
-    else open ??= event;
+    else ambiguous ??= event;
   }
-  if (keyed !== undefined && plain !== undefined)
+  if (keyed !== undefined && unkeyed !== undefined)
     throw new UserError(
-      `${source} line ${keyed.line}: the ${keyed.f} of ${canonical(keyed.value)} names a key, but the ${plain.f} of line ${plain.line} has none; give every value a key, or pass --no-keyed`,
+      `${source} line ${keyed.line}: the ${keyed.f} of ${canonical(keyed.value)} names a key, but the ${unkeyed.f} of line ${unkeyed.line} has none; give every value a key, or pass --no-keyed`,
     );
   if (keyed !== undefined) return true;
-  if (plain !== undefined || open === undefined) return false;
+  if (unkeyed !== undefined || ambiguous === undefined) return false;
   throw new UserError(
-    `${source} line ${open.line}: ${canonical(open.value)} may be one value, or a key and its value as Jepsen's independent generators write them, and no read shows which; add --keyed if it begins with a key, else --no-keyed`,
+    `${source} line ${ambiguous.line}: ${canonical(ambiguous.value)} may be one value, or a key and its value as Jepsen's independent generators write them, and no read shows which; add --keyed if it begins with a key, else --no-keyed`,
   );
 }
 
 function splitKey(event: Event, source: string): Event {
-  const { value: both, ...rest } = event;
-  if (isPair(both) && event.key === undefined) return { ...rest, key: both[0], value: both[1] };
+  const { value: pair, ...rest } = event;
+  if (isPair(pair) && event.key === undefined) return { ...rest, key: pair[0], value: pair[1] };
   // The value of a failed operation is not used.
   if (event.type === 'fail' || event.type === 'info') return rest;
-  if (event.type === 'ok' && (both === undefined || both === null)) return rest;
+  if (event.type === 'ok' && (pair === undefined || pair === null)) return rest;
   throw new UserError(
-    `${source} line ${event.line}: the ${event.f} has the value ${canonical(both ?? null)}; with keys it must be [key value]`,
+    `${source} line ${event.line}: the ${event.f} has the value ${canonical(pair ?? null)}; with keys it must be [key value]`,
   );
 }

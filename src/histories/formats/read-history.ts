@@ -54,21 +54,21 @@ export function readHistory(
 
 function formatOf(text: string, source: string): Exclude<History['format'], 'porcupine'> {
   // The first line that is neither empty nor a comment.
-  const begins = /^(?!\s*(?:;.*)?$)\s*(\S.*)$/m
+  const firstLine = /^(?!\s*(?:;.*)?$)\s*(\S.*)$/m
     .exec(text)?.[1]
     ?.replace(/^\uFEFF/, '')
     .trim();
-  if (begins === undefined || begins === '')
+  if (firstLine === undefined || firstLine === '')
     throw new UserError(`${source} is empty; it must hold a history (a log, EDN or JSON)`);
-  if (/^[[({#]/.test(begins)) {
+  if (/^[[({#]/.test(firstLine)) {
     // The first key of the first map identifies the format: "process" in JSON, :process in EDN.
-    const opening = /^[\s,[(]*\{?\s*(\S)/.exec(text.slice(text.indexOf(begins)))?.[1] ?? '';
+    const opening = /^[\s,[(]*\{?\s*(\S)/.exec(text.slice(text.indexOf(firstLine)))?.[1] ?? '';
     return opening === '"' ? 'json' : 'edn';
   }
-  const log = logFormat(begins, text);
+  const log = logFormat(firstLine, text);
   if (log !== undefined) return log;
   throw new UserError(
-    `${source} starts with "${begins.slice(0, 40)}", which is not a known format: EDN maps ({:process 0, ...}), ` +
+    `${source} starts with "${firstLine.slice(0, 40)}", which is not a known format: EDN maps ({:process 0, ...}), ` +
       "the same maps in JSON, Jepsen's history.txt (0 :invoke :read nil) or a Jepsen log",
   );
 }

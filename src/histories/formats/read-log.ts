@@ -62,36 +62,36 @@ function parseEvent(
   const reject = (sentence: string): never => {
     throw new UserError(`${source} line ${line}: ${sentence}`);
   };
-  const [, process = '', type = '', f = '', written = ''] =
+  const [, process = '', type = '', f = '', valueText = ''] =
     /^(\S+)\s+:(\S+)\s+:(\S+)(?:\s+(.*))?$/.exec(entry) ?? [];
   if (process.startsWith(':')) return undefined;
-  const named = /^"(.*)"$/.exec(process)?.[1];
-  if (named === undefined && !/^\d+$/.test(process))
+  const processName = /^"(.*)"$/.exec(process)?.[1];
+  if (processName === undefined && !/^\d+$/.test(process))
     return reject(`the process is "${process}"; it must be a number`);
-  const known = eventTypes.find((one) => one === type);
-  if (known === undefined) return reject(`the type is :${type}${suggestion(type, eventTypes)}`);
-  const event = { line, process: named ?? Number(process), type: known, f };
-  if (known === 'fail' || known === 'info') {
+  const eventType = eventTypes.find((one) => one === type);
+  if (eventType === undefined) return reject(`the type is :${type}${suggestion(type, eventTypes)}`);
+  const event = { line, process: processName ?? Number(process), type: eventType, f };
+  if (eventType === 'fail' || eventType === 'info') {
     // In the older logs, a failed cas with its pair means that the comparison failed; a timeout instead of the pair
     // means that the request failed. Current Jepsen writes an error after the value.
-    const error = format === 'etcd-log' ? written : trailingError(written);
+    const error = format === 'etcd-log' ? valueText : trailingError(valueText);
     const hasCompared =
       format === 'etcd-log' ? f === 'cas' && error.startsWith('[') : error === preconditionFailed;
     return hasCompared ? { ...event, error: preconditionFailed } : event;
   }
-  const first = readFirst(written, source, line);
+  const first = readFirst(valueText, source, line);
   if (first === undefined) return event;
   // Only an error may follow the value, and a successful response has no error.
-  if (/^[^\S\t]*[^\s]/.test(first.rest)) return reject(`"${written}" is not a valid value`);
+  if (/^[^\S\t]*[^\s]/.test(first.rest)) return reject(`"${valueText}" is not a valid value`);
   return { ...event, value: first.value };
 }
 
 /** Values are printed without tabs, so the error begins after the last tab. */
-function trailingError(written: string): string {
-  const tab = written.indexOf('\t');
+function trailingError(valueText: string): string {
+  const tab = valueText.indexOf('\t');
   return errorKeyword(
     tab < 0
-      ? (/(?:^|\s)(\[?:precondition-failed.*)$/.exec(written)?.[1] ?? '')
-      : written.slice(tab + 1),
+      ? (/(?:^|\s)(\[?:precondition-failed.*)$/.exec(valueText)?.[1] ?? '')
+      : valueText.slice(tab + 1),
   );
 }

@@ -74,14 +74,14 @@ function eventOf(form: Form, source: string, isOneProcess: boolean): Event | und
   const isRead = type === 'invoke' || type === 'ok';
   if (isRead && form.symbol !== undefined) return reject(invalidTokenMessage(form.symbol));
   const client = nameOf(map.client);
-  const { key, value: given, error } = map;
+  const { key, value: eventValue, error } = map;
   const time = timeOf(map.time);
   if (time === undefined && map.time !== undefined && map.time !== null)
     return reject(`:time is ${abbreviate(map.time)}; it must be a number`);
   const event: Mutable<Event> = { line, type, process, f: name.replace(/^:/, '') };
   if (client !== undefined) event.client = client;
   if (key !== undefined) event.key = key;
-  if (given !== undefined) event.value = given;
+  if (eventValue !== undefined) event.value = eventValue;
   if (time !== undefined) event.time = time;
   if (error !== undefined) event.error = errorKeyword(error);
   return event;

@@ -39,17 +39,17 @@ export function readPorcupine(forms: readonly Form[], source: string): History {
   const times = [...new Set(calls.flatMap(({ called, returned }) => [called, returned]))].sort(
     (a, b) => (a < b ? -1 : 1),
   );
-  const places = new Map(times.map((time, index) => [time, index]));
+  const rankByTime = new Map(times.map((time, index) => [time, index]));
   const sorted = calls.sort((a, b) => (a.called < b.called ? -1 : a.called > b.called ? 1 : 0));
   return {
     format: 'porcupine',
     operations: sorted.map(({ called, returned, isOpen, operation }) => ({
       ...operation,
-      invoked: places.get(called) as number,
+      invoked: rankByTime.get(called) as number,
       // Programs record a call without a response with a return time that is before the call time, or the maximum time.
       ...(isOpen || returned < called || returned >= pendingTimeThreshold
         ? {}
-        : { returned: places.get(returned) as number }),
+        : { returned: rankByTime.get(returned) as number }),
     })),
     lines: sorted.map(({ line }) => line),
     failed: [],
@@ -83,12 +83,12 @@ function parseOperation(fields: Fields, reject: (sentence: string) => never): Pa
     );
   const key = input.key;
   const isRead = f === 'get' || f === 'read';
-  const given = isCas && f === 'cas' ? [input.arg1, input.arg2] : (input.value ?? input.arg1);
+  const inputValue = isCas && f === 'cas' ? [input.arg1, input.arg2] : (input.value ?? input.arg1);
   const operation = {
     process,
     f,
     ...(key === undefined ? {} : { key }),
-    ...(isRead || given === undefined ? {} : { input: given }),
+    ...(isRead || inputValue === undefined ? {} : { input: inputValue }),
   };
   if (output?.unknown === true) return { operation, isOpen: true };
   const response = isRead

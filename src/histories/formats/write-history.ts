@@ -55,18 +55,18 @@ function entriesOf(operations: readonly Operation[]): readonly Entry[] {
   const entries = operations.flatMap((operation, index): readonly Entry[] => {
     const { process, f, key, invoked, returned = last } = operation;
     const number = numbers[index] as number;
-    const named = {
+    const baseFields = {
       process: String(number),
       f: nameOf(f),
       ...(key === undefined ? {} : { key: toEdn(key) }),
     };
     const beside = process === number ? {} : { client: toEdn(process) };
     const entry = (type: string, value: string | undefined): Fields => {
-      const { process: by, ...called } = named;
+      const { process: processText, ...callFields } = baseFields;
       return {
-        process: by,
+        process: processText,
         type: `:${type}`,
-        ...called,
+        ...callFields,
         ...(value === undefined ? {} : { value }),
       };
     };
@@ -88,13 +88,13 @@ interface Completion {
 
 function responseOf(operation: Operation): Completion {
   const { f, input, output } = operation;
-  const given = toEdn(input);
-  if (isUnknown(operation)) return { type: 'info', value: given };
+  const inputText = toEdn(input);
+  if (isUnknown(operation)) return { type: 'info', value: inputText };
   if (f === 'cas' && output === false)
-    return { type: 'fail', value: given, error: { error: preconditionFailed } };
-  if (f === 'cas' && output === true) return { type: 'ok', value: given };
+    return { type: 'fail', value: inputText, error: { error: preconditionFailed } };
+  if (f === 'cas' && output === true) return { type: 'ok', value: inputText };
   if (output !== undefined) return { type: 'ok', value: toEdn(output) };
-  return given === 'nil' ? { type: 'ok' } : { type: 'ok', value: given };
+  return inputText === 'nil' ? { type: 'ok' } : { type: 'ok', value: inputText };
 }
 
 /** Whether the outcome of the operation is unknown. A cas with an unknown result is not `:ok`, even if it returned. */
@@ -104,8 +104,8 @@ function isUnknown({ f, output, returned }: Operation): boolean {
 
 /** Assigns a Jepsen process number to each operation: its original process, if that is a number and is not in use. */
 function processNumbers(operations: readonly Operation[]): readonly number[] {
-  const own = operations.flatMap(({ process }) => (isNumber(process) ? [process] : []));
-  let fresh = own.reduce((max, process) => Math.max(max, process), -1) + 1;
+  const existingNumbers = operations.flatMap(({ process }) => (isNumber(process) ? [process] : []));
+  let nextNumber = existingNumbers.reduce((max, process) => Math.max(max, process), -1) + 1;
   const current = new Map<
     number | string,
     { readonly number: number; readonly freeFrom: number }
@@ -119,7 +119,9 @@ function processNumbers(operations: readonly Operation[]): readonly number[] {
     const before = current.get(process);
     // At equal times calls come before returns, so a process number is reused only after its return.
     const isFree = before === undefined || before.freeFrom < invoked;
-    const number = isFree ? (before?.number ?? (isNumber(process) ? process : fresh++)) : fresh++;
+    const number = isFree
+      ? (before?.number ?? (isNumber(process) ? process : nextNumber++))
+      : nextNumber++;
     const freeFrom = isUnknown(operation) ? Number.POSITIVE_INFINITY : returned;
     current.set(process, { number, freeFrom });
     numbers[index] = number;

@@ -29,8 +29,8 @@ export const bank: Model<Bank> = {
       const { from, to, amount } = parseTransfer(input) as Transfer;
       const left = (balances[from] ?? 0) - amount;
       if (isKnown && left < 0) return [];
-      const taken = withBalance(balances, from, left);
-      return [{ isKnown, balances: withBalance(taken, to, (taken[to] ?? 0) + amount) }];
+      const debited = withBalance(balances, from, left);
+      return [{ isKnown, balances: withBalance(debited, to, (debited[to] ?? 0) + amount) }];
     }
     if (output === undefined) return [bank];
     const returned = parseBalances(output) as Balances;

@@ -21,10 +21,10 @@ export const builtInModels: Readonly<Record<string, AnyModel>> = {
 
 /** Returns the built-in model with this name, such as `register`. Throws a {@link UserError} for an unknown name. */
 export function builtInModel(name: string): AnyModel {
-  const known = Object.keys(builtInModels);
-  if (!known.includes(name))
+  const names = Object.keys(builtInModels);
+  if (!names.includes(name))
     throw new UserError(
-      `unknown model "${name}"${suggestion(name, [...known, 'a module that exports `model`'])}`,
+      `unknown model "${name}"${suggestion(name, [...names, 'a module that exports `model`'])}`,
     );
   return builtInModels[name] as AnyModel;
 }

@@ -21,8 +21,8 @@ export const kv: Model<string> = {
     return output === undefined || output === text ? [text] : [];
   },
   refuse: ({ f, key, input, output }) => {
-    const unknown = validateName(f, ['get', 'put', 'append']);
-    if (unknown !== undefined) return unknown;
+    const nameError = validateName(f, ['get', 'put', 'append']);
+    if (nameError !== undefined) return nameError;
     if (key === undefined) return `needs a key for every ${f}`;
     if (f !== 'get' && typeof input !== 'string')
       return `takes a string in ${f === 'put' ? 'a put' : 'an append'}, not ${canonical(input)}`;

@@ -41,8 +41,8 @@ const sortedCache = new WeakMap<Elements, Elements>();
 function sortedElements(elements: Elements): Elements {
   let found = sortedCache.get(elements);
   if (found === undefined) {
-    const texts = elements.map((element) => ({ element, text: canonical(element) }));
-    found = texts.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ element }) => element);
+    const keyed = elements.map((element) => ({ element, text: canonical(element) }));
+    found = keyed.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ element }) => element);
     sortedCache.set(elements, found);
   }
   return found;

@@ -22,12 +22,12 @@ export const transactions: Model<Store> = {
     let after = store;
     for (const [name, key, value] of stepsOf(call)) {
       const at = typeof key === 'string' ? key : canonical(key);
-      const held = after[at] ?? null;
+      const stored = after[at] ?? null;
       const kind = stepKinds[name];
       if (kind === 'append')
-        after = { ...after, [at]: [...((held ?? []) as readonly PlainData[]), value] };
+        after = { ...after, [at]: [...((stored ?? []) as readonly PlainData[]), value] };
       else if (kind === 'write') after = { ...after, [at]: value };
-      else if (call.output !== undefined && !isSame(held, value)) return [];
+      else if (call.output !== undefined && !isSame(stored, value)) return [];
     }
     return [after];
   },
@@ -35,9 +35,9 @@ export const transactions: Model<Store> = {
     gives: stepsOf(call).every(([name]) => stepKinds[name] === 'read') ? 'same' : 'any',
   }),
   refuse: ({ f, input, output }) => {
-    const wrong = [input, output].find((steps) => steps !== undefined && !areSteps(steps));
-    if (f === 'txn' && wrong !== undefined)
-      return `takes a list of [:append key value], [:w key value] and [:r key nil], not ${formatValue(wrong)}`;
+    const invalid = [input, output].find((steps) => steps !== undefined && !areSteps(steps));
+    if (f === 'txn' && invalid !== undefined)
+      return `takes a list of [:append key value], [:w key value] and [:r key nil], not ${formatValue(invalid)}`;
     return validateName(f, ['txn']);
   },
 };
@@ -66,8 +66,8 @@ function areSteps(steps: PlainData): boolean {
   );
 }
 
-function isSame(held: PlainData, read: PlainData): boolean {
+function isSame(stored: PlainData, read: PlainData): boolean {
   const isEmpty = (value: PlainData): boolean =>
     value === null || (Array.isArray(value) && value.length === 0);
-  return (isEmpty(held) && isEmpty(read)) || canonical(held) === canonical(read);
+  return (isEmpty(stored) && isEmpty(read)) || canonical(stored) === canonical(read);
 }

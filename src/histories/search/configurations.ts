@@ -56,7 +56,7 @@ export class Configurations {
   #append(set: Int32Array, state: number): void {
     const start = this.#count * this.#width;
     if (start + this.#width > this.#rows.length) {
-      this.#memory.take(this.#rows.length * bytesPerWord);
+      this.#memory.reserve(this.#rows.length * bytesPerWord);
       const grown = new Int32Array(this.#rows.length * 2);
       grown.set(this.#rows);
       this.#rows = grown;
@@ -67,7 +67,7 @@ export class Configurations {
   }
 
   #rehash(): void {
-    this.#memory.take(this.#slots.length * bytesPerWord);
+    this.#memory.reserve(this.#slots.length * bytesPerWord);
     const slots = new Int32Array(this.#slots.length * 2);
     const mask = slots.length - 1;
     const set = new Int32Array(this.#words);

@@ -4,16 +4,16 @@
 export class MemoryExhausted extends Error {}
 
 export class MemoryBudget {
-  #left: number;
+  #remainingBytes: number;
 
   constructor(bytes: number) {
-    this.#left = bytes;
+    this.#remainingBytes = bytes;
   }
 
   /** Reserves this number of bytes from the budget. Call it before storing the data. */
-  take(bytes: number): void {
-    this.#left -= bytes;
-    if (this.#left < 0) throw new MemoryExhausted();
+  reserve(bytes: number): void {
+    this.#remainingBytes -= bytes;
+    if (this.#remainingBytes < 0) throw new MemoryExhausted();
   }
 }
 

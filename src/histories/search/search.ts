@@ -13,10 +13,10 @@
 import type { Model } from '../model.ts';
 import type { Operation } from '../operation.ts';
 import { Configurations } from './configurations.ts';
-import { RequiredStates } from './demands.ts';
 import { EntryList, sentinel, sortedEvents } from './entries.ts';
+import { LinearizedSet } from './linearized-set.ts';
 import { isAllocationError, MemoryBudget } from './memory.ts';
-import { LinearizedSet } from './placed.ts';
+import { RequiredStates } from './required-states.ts';
 import { StateTable } from './states.ts';
 
 export type Progress = 'legal' | 'illegal' | 'open';
@@ -53,17 +53,17 @@ export class Search<State> {
   steps = 0;
   progress: Progress = 'open';
   /** Whether the memory budget is exhausted, so that a larger step budget would not help. */
-  isFull = false;
+  isOutOfMemory = false;
   /** Calls and returns, as {@link sortedEvents} gives them. */
   readonly points: readonly number[];
   readonly returns: number;
   /** Whether the search prunes an order because of later operations. */
   readonly looksAhead: boolean;
   readonly #restartWith: (points: readonly number[], looksAhead: boolean) => Search<State>;
-  readonly #demands: RequiredStates | undefined;
+  readonly #requiredStates: RequiredStates | undefined;
   readonly #entries: EntryList;
   readonly #configurations: Configurations;
-  readonly #placed: LinearizedSet;
+  readonly #linearized: LinearizedSet;
   /**
    * For each pending operation, the index of the latest earlier pending operation with an equal call; -1 if there is
    * none.
@@ -84,7 +84,7 @@ export class Search<State> {
   #furthestEntry = -1;
   #furthestCompleted = -1;
 
-  /** With `prefix`, only a prefix of that search's history is searched: see {@link upTo}. */
+  /** With `prefix`, only a prefix of that search's history is searched: see {@link prefixSearch}. */
   constructor(
     model: Model<State>,
     operations: readonly Operation[],
@@ -96,23 +96,25 @@ export class Search<State> {
     this.states = prefix?.states ?? new StateTable(model, operations, memory);
     this.points = prefix?.points ?? sortedEvents(operations);
     this.#entries = new EntryList(this.points, operations.length);
-    this.#placed = new LinearizedSet(this.#entries);
-    this.#configurations = new Configurations(this.#placed.words.length, memory);
+    this.#linearized = new LinearizedSet(this.#entries);
+    this.#configurations = new Configurations(this.#linearized.words.length, memory);
     this.#twins = this.#twinsOf(operations.length);
     this.returns = this.points.reduce((count, point) => count + (point & 1), 0);
     this.looksAhead = prefix?.looksAhead ?? this.states.outlooks.length > 0;
-    this.#demands = this.looksAhead ? new RequiredStates(this.states, this.#entries) : undefined;
+    this.#requiredStates = this.looksAhead
+      ? new RequiredStates(this.states, this.#entries)
+      : undefined;
     this.#state = this.states.initial;
     this.#cursor = this.#entries.next[sentinel] as number;
     this.#isReading = this.looksAhead;
     if (this.returns === 0) this.progress = 'legal';
-    else if (this.#demands?.isHopeless(this.#entries, this.#state) === true)
+    else if (this.#requiredStates?.hasStaleRead(this.#entries, this.#state) === true)
       this.progress = 'illegal';
-    else memory.take(operations.length * bytesOfChoice);
+    else memory.reserve(operations.length * bytesOfChoice);
   }
 
   /** Creates a search over the prefix of the history that ends with the n-th return (`number`, counted from 1). */
-  upTo(number: number, looksAhead: boolean): Search<State> {
+  prefixSearch(number: number, looksAhead: boolean): Search<State> {
     return this.#restartWith(this.points.slice(0, this.#pointOfReturn(number) + 1), looksAhead);
   }
 
@@ -155,7 +157,7 @@ export class Search<State> {
       this.#run(this.steps + steps);
     } catch (error) {
       if (!isAllocationError(error)) throw error;
-      this.isFull = true;
+      this.isOutOfMemory = true;
     }
     return this.progress;
   }
@@ -170,8 +172,8 @@ export class Search<State> {
           this.#cursor = next[sentinel] as number;
           continue;
         }
-        this.#remember();
-        this.#goBack();
+        this.#saveFurthest();
+        this.#backtrack();
         continue;
       }
       if (hasReads && this.states.isRead(operation[this.#cursor] as number) !== this.#isReading) {
@@ -180,14 +182,14 @@ export class Search<State> {
       }
       if (this.steps >= end) break;
       this.steps++;
-      if (this.#place()) continue;
+      if (this.#linearize()) continue;
       this.#cursor = next[this.#cursor] as number;
       this.#alternative = 0;
     }
   }
 
   /** Linearizes the operation at the cursor, if that leads to an unvisited configuration. Returns whether it did. */
-  #place(): boolean {
+  #linearize(): boolean {
     const operation = this.#entries.operation[this.#cursor] as number;
     const isOpen = this.#entries.returnOf[operation] === sentinel;
     if (isOpen && this.#hasTwinBefore(operation)) return false;
@@ -198,13 +200,13 @@ export class Search<State> {
       // A pending operation that changes nothing is never linearized: every continuation is also possible without it.
       if (isOpen && state === before) continue;
       if (!this.#isAllowed(operation, before, state)) continue;
-      const { first } = this.#placed;
-      this.#placed.add(operation);
-      if (!this.#configurations.add(this.#placed.words, state)) {
-        this.#placed.remove(operation, first);
-        this.#demands?.putBack(operation);
+      const { first } = this.#linearized;
+      this.#linearized.add(operation);
+      if (!this.#configurations.add(this.#linearized.words, state)) {
+        this.#linearized.remove(operation, first);
+        this.#requiredStates?.undo(operation);
         if (!this.#isReading) continue;
-        this.#goBack();
+        this.#backtrack();
         return true;
       }
       this.#choice = {
@@ -232,13 +234,13 @@ export class Search<State> {
 
   /** The lookahead test: false if this operation would permanently leave a state that a remaining operation needs. */
   #isAllowed(operation: number, before: number, after: number): boolean {
-    if (this.#demands === undefined) return true;
+    if (this.#requiredStates === undefined) return true;
     if (before === after) {
-      this.#demands.stay(operation);
+      this.#requiredStates.recordRead(operation);
       return true;
     }
-    if (this.#demands.leave(before, operation)) return true;
-    this.#demands.putBack(operation);
+    if (this.#requiredStates.recordWrite(before, operation)) return true;
+    this.#requiredStates.undo(operation);
     return false;
   }
 
@@ -248,17 +250,17 @@ export class Search<State> {
    */
   #hasTwinBefore(operation: number): boolean {
     const twin = this.#twins[operation] as number;
-    return twin >= 0 && !this.#placed.has(twin);
+    return twin >= 0 && !this.#linearized.has(twin);
   }
 
   /** Backtracks to the last choice that has another alternative. */
-  #goBack(): void {
+  #backtrack(): void {
     let choice = this.#choice;
     for (; choice !== undefined; choice = choice.last) {
       const { operation, alternative, before, first } = choice;
       this.#entries.unlift(operation);
-      this.#placed.remove(operation, first);
-      this.#demands?.putBack(operation);
+      this.#linearized.remove(operation, first);
+      this.#requiredStates?.undo(operation);
       if (this.#entries.returnOf[operation] !== sentinel) this.#completed--;
       if (alternative === undefined) continue;
       this.#choice = choice.last;
@@ -277,7 +279,7 @@ export class Search<State> {
    * return that blocks it ends the shortest non-linearizable prefix (given the later responses of its pending
    * operations): if that prefix were linearizable, the search would have got further.
    */
-  #remember(): void {
+  #saveFurthest(): void {
     const entry = this.#cursor;
     if (entry < this.#furthestEntry) return;
     if (entry === this.#furthestEntry && this.#completed <= this.#furthestCompleted) return;

@@ -12,20 +12,20 @@ const prefixBudget = 5_000_000;
  */
 export function findLongestOrder<State>(search: Search<State>): LongestOrder {
   if (!search.looksAhead) return search.furthest;
-  const fullResult = search.upTo(search.returns, false);
+  const fullResult = search.prefixSearch(search.returns, false);
   if (fullResult.run(wholeHistoryBudget) === 'illegal') return fullResult.furthest;
   let legal = 0;
   let illegal = search.returns;
   let longest: LongestOrder = { order: [], states: [], blocked: undefined };
   while (illegal - legal > 1) {
     const middle = (legal + illegal) >> 1;
-    const beginning = search.upTo(middle, true);
-    const progress = beginning.run(prefixBudget);
+    const prefixSearch = search.prefixSearch(middle, true);
+    const progress = prefixSearch.run(prefixBudget);
     if (progress === 'open') return search.furthest;
     if (progress === 'illegal') illegal = middle;
     else {
       legal = middle;
-      longest = beginning.furthest;
+      longest = prefixSearch.furthest;
     }
   }
   return { ...longest, blocked: search.operationOfReturn(illegal) };

@@ -20,7 +20,7 @@ const bytesOfState = 64;
 export interface Outlook {
   readonly needs: number | undefined;
   readonly gives: 'same' | 'new' | 'any' | number;
-  readonly isAnswered: boolean;
+  readonly hasResponse: boolean;
 }
 
 export class StateTable<State> {
@@ -31,7 +31,7 @@ export class StateTable<State> {
   /** For each operation, the id of its call. Equal calls of different clients share an id. */
   readonly calls: Int32Array;
   /** Maps states that are strings or numbers directly to their ids. */
-  readonly #simple = new Map<unknown, number>();
+  readonly #primitiveIds = new Map<unknown, number>();
   readonly #others = new Map<string, number>();
   readonly #states: State[] = [];
   /** The cached successor states, indexed by state id and call id. */
@@ -45,18 +45,18 @@ export class StateTable<State> {
     this.#operations = operations;
     this.#memory = memory;
     this.calls = new Int32Array(operations.length);
-    const known = new Map<string, number>();
+    const callIds = new Map<string, number>();
     for (const [index, operation] of operations.entries()) {
       const call = callOf(operation);
       const text = stateKeyOf(call, operation);
-      let number = known.get(text);
+      let number = callIds.get(text);
       if (number === undefined) {
         number = this.#calls.push(call) - 1;
-        known.set(text, number);
+        callIds.set(text, number);
       }
       this.calls[index] = number;
     }
-    this.initial = this.#numberOf(model.init);
+    this.initial = this.#intern(model.init);
     this.outlooks =
       model.outlook === undefined ? [] : this.#calls.map((call) => this.#outlookOf(call));
   }
@@ -69,8 +69,8 @@ export class StateTable<State> {
   after(state: number, operation: number): readonly number[] {
     const row = this.#steps[state];
     const call = this.calls[operation] as number;
-    const known = row?.[call];
-    if (known !== undefined) return known;
+    const cached = row?.[call];
+    if (cached !== undefined) return cached;
     const next = this.#step(state, operation);
     if (row !== undefined) row[call] = next;
     return next;
@@ -88,9 +88,9 @@ export class StateTable<State> {
   #outlookOf(call: Call): Outlook {
     const { needs, gives = 'any' } = this.#model.outlook?.(call) ?? {};
     return {
-      needs: needs === undefined ? undefined : this.#numberOf(needs[0]),
-      gives: typeof gives === 'string' ? gives : this.#numberOf(gives[0]),
-      isAnswered: call.output !== undefined,
+      needs: needs === undefined ? undefined : this.#intern(needs[0]),
+      gives: typeof gives === 'string' ? gives : this.#intern(gives[0]),
+      hasResponse: call.output !== undefined,
     };
   }
 
@@ -102,24 +102,24 @@ export class StateTable<State> {
       throw new UserError(
         `model "${this.#model.name}": step returned ${next === null ? 'null' : typeof next} for ${describeOperation(operation)}; it must return a list of states, [] if the response is impossible`,
       );
-    const numbers = next.map((state: State) => this.#numberOf(state));
+    const numbers = next.map((state: State) => this.#intern(state));
     return numbers.length < 2 ? numbers : [...new Set(numbers)];
   }
 
-  #numberOf(state: State): number {
+  #intern(state: State): number {
     const { stateKey, name } = this.#model;
-    const isSimple =
+    const isPrimitive =
       stateKey === undefined && (typeof state === 'string' || Number.isFinite(state));
-    const key = isSimple
+    const key = isPrimitive
       ? state
       : stateKey === undefined
         ? canonical(state, `a state of model "${name}"`)
         : stateKey.call(this.#model, state);
-    const numbers: Map<unknown, number> = isSimple ? this.#simple : this.#others;
-    const known = numbers.get(key);
-    if (known !== undefined) return known;
-    this.#memory.take(
-      bytesOfState + (typeof key === 'string' ? key.length * (isSimple ? 1 : 3) : 0),
+    const numbers: Map<unknown, number> = isPrimitive ? this.#primitiveIds : this.#others;
+    const cached = numbers.get(key);
+    if (cached !== undefined) return cached;
+    this.#memory.reserve(
+      bytesOfState + (typeof key === 'string' ? key.length * (isPrimitive ? 1 : 3) : 0),
     );
     const number = this.#states.length;
     numbers.set(key, number);

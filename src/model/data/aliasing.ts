@@ -47,33 +47,33 @@ function compareAliasing(
   return isSame;
 }
 
-/** Whether the value refers to some object twice. `met` collects the objects visited. */
-function hasAliases(value: unknown, met: Set<object>): boolean {
+/** Whether the value refers to some object twice. `seen` collects the objects visited. */
+function hasAliases(value: unknown, seen: Set<object>): boolean {
   if (!isObject(value)) return false;
-  if (met.size === met.add(value).size) return true;
+  if (seen.size === seen.add(value).size) return true;
   if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index++)
-      if (hasAliases(value[index], met)) return true;
+      if (hasAliases(value[index], seen)) return true;
     return false;
   }
   for (const key in value)
-    if (hasAliases((value as Readonly<Record<string, unknown>>)[key], met)) return true;
+    if (hasAliases((value as Readonly<Record<string, unknown>>)[key], seen)) return true;
   return false;
 }
 
 function aliasPositions(value: unknown): string {
-  const firstPlaces = new Map<object, number>();
-  let place = 0;
+  const firstPositions = new Map<object, number>();
+  let position = 0;
   let text = '';
   const visit = (one: unknown): void => {
     if (!isObject(one)) return;
-    place++;
-    const first = firstPlaces.get(one);
+    position++;
+    const first = firstPositions.get(one);
     if (first !== undefined) {
-      text += `${place}=${first} `;
+      text += `${position}=${first} `;
       return;
     }
-    firstPlaces.set(one, place);
+    firstPositions.set(one, position);
     for (const inner of Object.values(one)) visit(inner);
   };
   visit(value);
@@ -90,11 +90,11 @@ export function copyForDelivery<T extends object>(value: T): T {
 }
 
 /** Returns a copy if the object has been seen before, and otherwise the value itself. */
-export function copyIfAliased<T>(value: T, known: Set<unknown>): T {
+export function copyIfAliased<T>(value: T, seen: Set<unknown>): T {
   if (!isObject(value)) return value;
-  const own = known.has(value) ? deepCopy(value) : value;
-  known.add(own);
-  return own;
+  const result = seen.has(value) ? deepCopy(value) : value;
+  seen.add(result);
+  return result;
 }
 
 /** A deep copy without aliasing. Class instances and cyclic references are not copied. */
@@ -111,8 +111,8 @@ export class MutableCopies {
   }
 
   #copy(value: object): object {
-    const known = this.#copies.get(value);
-    if (known !== undefined) return known;
+    const seen = this.#copies.get(value);
+    if (seen !== undefined) return seen;
     const copy = shallowCopy(value);
     if (copy === undefined) return value;
     this.#copies.set(value, copy);

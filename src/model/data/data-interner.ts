@@ -4,38 +4,38 @@
  * new parts.
  */
 export class DataInterner {
-  readonly #numbers = new WeakMap<object, number>();
+  readonly #ids = new WeakMap<object, number>();
   readonly #byContents = new Map<string, number>();
   #count = 0;
 
-  of(value: object): number {
-    const known = this.#numbers.get(value);
-    if (known !== undefined) return known;
+  idOf(value: object): number {
+    const cached = this.#ids.get(value);
+    if (cached !== undefined) return cached;
     // The id is assigned before the fields are visited, since the value may be cyclic.
-    const own = this.#count++;
-    this.#numbers.set(value, own);
-    if (!isPlain(value)) return own;
+    const newId = this.#count++;
+    this.#ids.set(value, newId);
+    if (!isPlain(value)) return newId;
     let contents = 'o';
     const add = (part: unknown): void => {
-      contents += hasIdentity(part) ? `#${this.of(part)}` : encodePrimitive(part);
+      contents += hasIdentity(part) ? `#${this.idOf(part)}` : encodePrimitive(part);
     };
     if (Array.isArray(value)) {
       contents = 'l';
-      for (let place = 0; place < value.length; place++)
-        if (value[place] === undefined && !(place in value)) contents += ';';
-        else add(value[place]);
+      for (let index = 0; index < value.length; index++)
+        if (value[index] === undefined && !(index in value)) contents += ';';
+        else add(value[index]);
     } else
       for (const name of Object.keys(value)) {
         contents += JSON.stringify(name);
         add((value as Readonly<Record<string, unknown>>)[name]);
       }
-    const same = this.#byContents.get(contents);
-    if (same === undefined) {
-      this.#byContents.set(contents, own);
-      return own;
+    const existingId = this.#byContents.get(contents);
+    if (existingId === undefined) {
+      this.#byContents.set(contents, newId);
+      return newId;
     }
-    this.#numbers.set(value, same);
-    return same;
+    this.#ids.set(value, existingId);
+    return existingId;
   }
 
   /** The number of objects that were interned. */

@@ -37,9 +37,13 @@ function parseIfDefined(text: string | undefined): unknown {
 function firstDifference(path: string, a: unknown, b: unknown): string {
   if (typeof a === 'object' && typeof b === 'object' && a !== null && b !== null)
     for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
-      const [of, other] = [a, b].map((one) => (one as Readonly<Record<string, unknown>>)[key]);
-      if (JSON.stringify(of) !== JSON.stringify(other))
-        return firstDifference(Array.isArray(a) ? `${path}[${key}]` : `${path}.${key}`, of, other);
+      const [child, other] = [a, b].map((one) => (one as Readonly<Record<string, unknown>>)[key]);
+      if (JSON.stringify(child) !== JSON.stringify(other))
+        return firstDifference(
+          Array.isArray(a) ? `${path}[${key}]` : `${path}.${key}`,
+          child,
+          other,
+        );
     }
   return `${path} is ${formatValue(a)}, then ${formatValue(b)}`;
 }

@@ -6,7 +6,7 @@ export class Digest {
   #high = 0x9e3779b9 | 0;
   #low = 0x85ebca6b | 0;
   /** Collects the mixed words while an element of a long array is hashed. */
-  #written: number[] | undefined;
+  #collectedWords: number[] | undefined;
 
   /** Hashes a number, including all bits of fractions and of integers beyond 32 bits. */
   number(value: number): void {
@@ -42,7 +42,7 @@ export class Digest {
     if (value === null) return this.#mix(11);
     if (Array.isArray(value)) {
       this.#mix(13 + value.length);
-      if (value.length >= minCachedListLength && this.#written === undefined)
+      if (value.length >= minCachedListLength && this.#collectedWords === undefined)
         return this.#longList(value);
       for (const element of value) this.data(element);
       return;
@@ -73,20 +73,20 @@ export class Digest {
     }
     const last = cachedLists.get(first) ?? { elements: [], ends: [], words: new Int32Array(1024) };
     cachedLists.set(first, last);
-    const known = commonPrefixLength(last.elements, list);
-    last.elements.length = known;
-    last.ends.length = known;
+    const prefixLength = commonPrefixLength(last.elements, list);
+    last.elements.length = prefixLength;
+    last.ends.length = prefixLength;
     this.#mixAll(last.words, last.ends.at(-1) ?? 0);
-    for (const element of list.slice(known)) {
-      this.#written = [];
+    for (const element of list.slice(prefixLength)) {
+      this.#collectedWords = [];
       this.data(element);
-      cacheElement(last, deepFreeze(element), this.#written);
-      this.#written = undefined;
+      cacheElement(last, deepFreeze(element), this.#collectedWords);
+      this.#collectedWords = undefined;
     }
   }
 
   #mix(word: number): void {
-    if (this.#written !== undefined) this.#written.push(word);
+    if (this.#collectedWords !== undefined) this.#collectedWords.push(word);
     const high = mixHigh(this.#high, word);
     this.#low = mixLow(this.#low, word, high);
     this.#high = high;
@@ -132,9 +132,9 @@ function cacheElement(last: CachedList, element: unknown, words: readonly number
   const from = last.ends.at(-1) ?? 0;
   const end = from + words.length;
   if (end > last.words.length) {
-    const longer = new Int32Array(2 * end);
-    longer.set(last.words.subarray(0, from));
-    last.words = longer;
+    const grown = new Int32Array(2 * end);
+    grown.set(last.words.subarray(0, from));
+    last.words = grown;
   }
   last.words.set(words, from);
   last.elements.push(element);

@@ -58,11 +58,11 @@ export function empirical(samplesMs: readonly number[]): Distribution {
   return validateDistribution({ kind: 'empirical', samplesMs: [...samplesMs] }, 'empirical(...)');
 }
 
-/** Returns the distribution, or throws a {@link UserError} that names `what`. */
-export function validateDistribution(distribution: Distribution, what: string): Distribution {
+/** Returns the distribution, or throws a {@link UserError} that names `label`. */
+export function validateDistribution(distribution: Distribution, label: string): Distribution {
   const problem = distributionError(distribution);
   if (problem === undefined) return distribution;
-  throw new UserError(`${what}${problem}`);
+  throw new UserError(`${label}${problem}`);
 }
 
 /** The fields of each kind of distribution. */
@@ -121,13 +121,13 @@ export function distributionError(distribution: Distribution): string | undefine
   }
 }
 
-function durationError(which: string, value: unknown): string | undefined {
+function durationError(field: string, value: unknown): string | undefined {
   if (typeof value === 'number' && Number.isFinite(value) && value >= 0) return undefined;
-  return fieldError(which, value, 'a number of milliseconds, zero or more');
+  return fieldError(field, value, 'a number of milliseconds, zero or more');
 }
 
-function fieldError(which: string, value: unknown, legal: string): string {
-  return `: ${which} is ${String(value)}; it must be ${legal}`;
+function fieldError(field: string, value: unknown, expected: string): string {
+  return `: ${field} is ${String(value)}; it must be ${expected}`;
 }
 
 /** Formats a distribution: `10 ms`, `uniform 5 to 15 ms`. */

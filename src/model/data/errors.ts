@@ -16,38 +16,38 @@ export function isUserError(error: unknown): error is UserError {
 }
 
 /** The end of an error message about an unknown name: `; did you mean "raft"?`, or the list of known names. */
-export function suggestion(unknown: string, given: readonly string[]): string {
-  const known = [...new Set(given)];
+export function suggestion(unknown: string, candidates: readonly string[]): string {
+  const validNames = [...new Set(candidates)];
   // A user's function may return a value of any type.
-  const meant = closestName(String(unknown), known);
-  if (meant !== undefined) return `; did you mean "${meant}"?`;
-  if (known.length === 0) return '; there are none';
+  const closest = closestName(String(unknown), validNames);
+  if (closest !== undefined) return `; did you mean "${closest}"?`;
+  if (validNames.length === 0) return '; there are none';
   // A longer list would bury the message.
-  return known.length > 20
-    ? `; there are ${known.length}, such as ${known.slice(0, 5).join(', ')}`
-    : `; expected one of ${known.join(', ')}`;
+  return validNames.length > 20
+    ? `; there are ${validNames.length}, such as ${validNames.slice(0, 5).join(', ')}`
+    : `; expected one of ${validNames.join(', ')}`;
 }
 
 /**
  * The closest known name: one that differs in at most a third of its letters or only in case, or that the input
  * abbreviates.
  */
-export function closestName(unknown: string, known: readonly string[]): string | undefined {
+export function closestName(unknown: string, validNames: readonly string[]): string | undefined {
   let best: string | undefined;
-  let least = Math.max(2, Math.floor(unknown.length / 3)) + 1;
-  for (const name of known) {
+  let bestDistance = Math.max(2, Math.floor(unknown.length / 3)) + 1;
+  for (const name of validNames) {
     // Among several names with that prefix, the shortest is the likeliest.
-    const isBeginning = name.startsWith(unknown) && unknown.length > 2;
+    const isPrefix = name.startsWith(unknown) && unknown.length > 2;
     const isSameWord = name.toLowerCase() === unknown.toLowerCase();
-    const differs = isSameWord
+    const distance = isSameWord
       ? 0
-      : isBeginning
+      : isPrefix
         ? 1 - 1 / name.length
         : initialsOf(name) === unknown.toLowerCase()
           ? 1
           : editDistance(unknown, name);
-    if (differs < least) {
-      least = differs;
+    if (distance < bestDistance) {
+      bestDistance = distance;
       best = name;
     }
   }

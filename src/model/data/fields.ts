@@ -10,54 +10,54 @@ type KeysOf<T> = T extends unknown ? keyof T : never;
 export type FieldsOf<T> = { readonly [K in KeysOf<T>]-?: true };
 
 /**
- * Validates the options of a public function: an object without unknown keys. The compiler checks that `known`
+ * Validates the options of a public function: an object without unknown keys. The compiler checks that `validFields`
  * lists every key of the type. `owner` starts the message; `path` locates a nested object, as in `sheds.`.
  */
 export function validateOptions<T extends object>(
   owner: string,
-  given: T,
-  known: FieldsOf<NoInfer<T>>,
+  value: T,
+  validFields: FieldsOf<NoInfer<T>>,
   path = '',
 ): void {
-  const what = `${owner}: ${path === '' ? 'options' : path.slice(0, -1)}`;
-  validateKeys(given, known, what, (key) => `${owner}: unknown option "${path}${key}"`);
+  const label = `${owner}: ${path === '' ? 'options' : path.slice(0, -1)}`;
+  validateKeys(value, validFields, label, (key) => `${owner}: unknown option "${path}${key}"`);
 }
 
 /**
- * Like {@link validateOptions}, for a definition. `what` starts the message: `system "payment"`, `the network of
+ * Like {@link validateOptions}, for a definition. `label` starts the message: `system "payment"`, `the network of
  * "payment"`.
  */
 export function rejectUnknownFields(
-  given: unknown,
-  known: Readonly<Record<string, true>>,
-  what: string,
+  value: unknown,
+  validFields: Readonly<Record<string, true>>,
+  label: string,
 ): void {
-  validateKeys(given, known, what, (key) => `${what} has no field "${key}"`);
+  validateKeys(value, validFields, label, (key) => `${label} has no field "${key}"`);
 }
 
 function validateKeys(
-  given: unknown,
-  known: object,
-  what: string,
+  value: unknown,
+  validFields: object,
+  label: string,
   describeUnknown: (key: string) => string,
 ): void {
-  if (typeof given !== 'object' || given === null || Array.isArray(given))
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new UserError(
-      `${what} is ${formatValue(given)}; it must be an object with fields such as ${Object.keys(known).slice(0, 3).join(', ')}`,
+      `${label} is ${formatValue(value)}; it must be an object with fields such as ${Object.keys(validFields).slice(0, 3).join(', ')}`,
     );
-  for (const key of Object.keys(given))
-    if (!Object.hasOwn(known, key))
-      throw new UserError(`${describeUnknown(key)}${suggestion(key, Object.keys(known))}`);
+  for (const key of Object.keys(value))
+    if (!Object.hasOwn(validFields, key))
+      throw new UserError(`${describeUnknown(key)}${suggestion(key, Object.keys(validFields))}`);
 }
 
-/** Validates an optional array, or throws a {@link UserError}. `what` starts the message: `the faults`. */
+/** Validates an optional array, or throws a {@link UserError}. `label` starts the message: `the faults`. */
 export function validateOptionalList<T>(
-  given: readonly T[] | undefined,
-  what: string,
+  value: readonly T[] | undefined,
+  label: string,
 ): readonly T[] {
-  if (given !== undefined && !Array.isArray(given))
-    throw new UserError(`${what} are ${formatValue(given)}; they must be a list`);
-  return given ?? [];
+  if (value !== undefined && !Array.isArray(value))
+    throw new UserError(`${label} are ${formatValue(value)}; they must be a list`);
+  return value ?? [];
 }
 
 /** Formats a value for an error message: short, and never empty. */

@@ -5,25 +5,25 @@
 import { DataInterner, hasIdentity, isPlain } from './data-interner.ts';
 
 export class HashConsTable {
-  readonly #numbers = new DataInterner();
-  readonly #ones = new Map<number, object>();
+  readonly #interner = new DataInterner();
+  readonly #objectsById = new Map<number, object>();
 
   /** Interns the value: all equal data in it becomes one object, shared with earlier values. */
   of<T>(value: T): T {
-    return hasIdentity(value) ? (this.#one(value) as T) : value;
+    return hasIdentity(value) ? (this.#internObject(value) as T) : value;
   }
 
   /** The number of interned objects. */
   get size(): number {
-    return this.#numbers.size;
+    return this.#interner.size;
   }
 
-  #one(value: object): object {
-    const number = this.#numbers.of(value);
-    const known = this.#ones.get(number);
-    if (known !== undefined) return known;
+  #internObject(value: object): object {
+    const number = this.#interner.idOf(value);
+    const existing = this.#objectsById.get(number);
+    if (existing !== undefined) return existing;
     // Registered before its fields are visited, since it may be cyclic.
-    this.#ones.set(number, value);
+    this.#objectsById.set(number, value);
     if (!isPlain(value)) return value;
     let copy: Record<string, unknown> | undefined;
     for (const name of Object.keys(value)) {
@@ -34,7 +34,7 @@ export class HashConsTable {
       copy[name] = one;
     }
     if (copy === undefined) return value;
-    this.#ones.set(number, Object.freeze(copy));
+    this.#objectsById.set(number, Object.freeze(copy));
     return copy;
   }
 }

@@ -70,10 +70,10 @@ export function knownCommonPrefix(a: object, b: object): number {
 
 /** Whether `later` is known to have been built from `earlier`. It can return false although it was. */
 export function isLaterVersion(earlier: object, later: object): boolean {
-  const wanted = versions.get(earlier);
+  const target = versions.get(earlier);
   let version = versions.get(later);
   for (let distance = 0; distance <= maxDistance && version !== undefined; distance++) {
-    if (version === wanted) return true;
+    if (version === target) return true;
     version = version.parent;
   }
   return false;

@@ -3,12 +3,12 @@ import { knownCommonPrefix, minTrackedLength } from './list-versions.ts';
 
 /** Memoises a function by the identity of its argument. A result is kept as long as the argument lives. */
 export function memoize<A extends object, R>(compute: (one: A) => R): (one: A) => R {
-  const known = new WeakMap<A, R>();
+  const cache = new WeakMap<A, R>();
   return (one) => {
-    const before = known.get(one);
-    if (before !== undefined || known.has(one)) return before as R;
+    const before = cache.get(one);
+    if (before !== undefined || cache.has(one)) return before as R;
     const found = compute(one);
-    known.set(one, found);
+    cache.set(one, found);
     return found;
   };
 }
@@ -17,8 +17,8 @@ export function memoize<A extends object, R>(compute: (one: A) => R): (one: A) =
 export function memoizePair<A extends object, B extends object, R>(
   compute: (one: A, other: B) => R,
 ): (one: A, other: B) => R {
-  const of = memoize((one: A) => memoize((other: B) => compute(one, other)));
-  return (one, other) => of(one)(other);
+  const memoizedByFirst = memoize((one: A) => memoize((other: B) => compute(one, other)));
+  return (one, other) => memoizedByFirst(one)(other);
 }
 
 /** Memoises the latest call. `compute` runs again only if some element differs by identity. */
@@ -38,17 +38,17 @@ export function memoizeLast<T, R>(
 
 /** An incremental fold. If an array extends the previous one, the fold resumes from the previous result. */
 export function incrementalFold<T, S>(
-  begin: () => S,
+  init: () => S,
   step: (accumulated: S, one: T) => S,
 ): (list: readonly T[]) => S {
   const latest = new WeakMap<object, { readonly list: readonly T[]; readonly result: S }>();
   const fold = (list: readonly T[]): S => {
     const first = list[0];
-    if (typeof first !== 'object' || first === null) return list.reduce(step, begin());
+    if (typeof first !== 'object' || first === null) return list.reduce(step, init());
     const last = latest.get(first);
     if (last?.list === list) return last.result;
     const resumes = last !== undefined && commonPrefixLength(last.list, list) === last.list.length;
-    let result = resumes ? last.result : begin();
+    let result = resumes ? last.result : init();
     for (let index = resumes ? last.list.length : 0; index < list.length; index++)
       result = step(result, list[index] as T);
     latest.set(first, { list, result });
@@ -81,14 +81,14 @@ export function reusedIfEqual<T>(list: readonly T[]): readonly T[] {
 export function incrementalInvariant<T>(
   lengthOf: (one: T) => number,
   sameBelow: (before: T, after: T) => number,
-  holdsAt: (one: T, place: number) => boolean,
+  holdsAt: (one: T, index: number) => boolean,
 ): (one: T) => boolean {
   let last: T | undefined;
   return (one) => {
     if (one === last) return true;
     const length = lengthOf(one);
-    for (let place = last === undefined ? 0 : sameBelow(last, one); place < length; place++)
-      if (!holdsAt(one, place)) return false;
+    for (let index = last === undefined ? 0 : sameBelow(last, one); index < length; index++)
+      if (!holdsAt(one, index)) return false;
     last = one;
     return true;
   };
@@ -107,25 +107,26 @@ export function maxLength(lists: AnyLists): number {
 
 /** The lowest index at which any of the arrays has changed. */
 export function firstChangedIndex<L extends AnyLists>(before: L, after: L): number {
-  let place = Number.POSITIVE_INFINITY;
-  if (before === after) return place;
+  let index = Number.POSITIVE_INFINITY;
+  if (before === after) return index;
   for (const name of Object.keys(after)) {
     const one = (before as Lists<unknown>)[name] ?? [];
     const other = (after as Lists<unknown>)[name] ?? [];
-    if (one !== other) place = Math.min(place, commonPrefixLength(one, other));
+    if (one !== other) index = Math.min(index, commonPrefixLength(one, other));
   }
-  return place;
+  return index;
 }
 
 /** The length of the common prefix, comparing elements by `===`. */
 export function commonPrefixLength(before: readonly unknown[], after: readonly unknown[]): number {
   if (before === after) return after.length;
-  const most = Math.min(before.length, after.length);
-  let length = most < minTrackedLength - 1 ? 0 : Math.min(most, knownCommonPrefix(before, after));
-  const isLongScan = most - length > maxFrozenScan;
+  const maxPrefix = Math.min(before.length, after.length);
+  let length =
+    maxPrefix < minTrackedLength - 1 ? 0 : Math.min(maxPrefix, knownCommonPrefix(before, after));
+  const isLongScan = maxPrefix - length > maxFrozenScan;
   const one = isLongScan ? unfrozen(before) : before;
   const other = isLongScan ? unfrozen(after) : after;
-  while (length < most && one[length] === other[length]) length++;
+  while (length < maxPrefix && one[length] === other[length]) length++;
   return length;
 }
 

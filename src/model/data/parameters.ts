@@ -54,17 +54,17 @@ export function specificationOf(spec: ParameterValue | Parameter): Parameter {
 }
 
 /**
- * The values of all parameters, with the `given` ones validated. A string from the command line is converted to the
+ * The values of all parameters, with the `provided` ones validated. A string from the command line is converted to the
  * type of the default. Throws a {@link UserError} for an unknown name or an invalid value.
  */
 export function parameterValues(
   specs: ParameterSpecs,
-  given: Readonly<Record<string, unknown>>,
+  provided: Readonly<Record<string, unknown>>,
   system: string,
 ): Readonly<Record<string, ParameterValue>> {
   const values: Record<string, ParameterValue> = {};
   for (const [name, spec] of Object.entries(specs)) values[name] = specificationOf(spec).default;
-  for (const [name, value] of Object.entries(given)) {
+  for (const [name, value] of Object.entries(provided)) {
     const spec = Object.hasOwn(specs, name) ? specs[name] : undefined;
     if (spec === undefined)
       throw new UserError(
@@ -75,9 +75,9 @@ export function parameterValues(
   return values;
 }
 
-function validateValue(spec: Parameter, value: unknown, what: string): ParameterValue {
-  const reject = (legal: string): never => {
-    throw new UserError(`${what} is ${JSON.stringify(value)}; it must be ${legal}`);
+function validateValue(spec: Parameter, value: unknown, label: string): ParameterValue {
+  const reject = (expected: string): never => {
+    throw new UserError(`${label} is ${JSON.stringify(value)}; it must be ${expected}`);
   };
   if (typeof spec.default === 'number') {
     const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;

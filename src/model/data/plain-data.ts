@@ -172,21 +172,21 @@ export function hasExactKeys(): boolean {
   return isExact;
 }
 
-/** Runs `work` with canonical encodings that distinguish key orders and the sign of zero. */
-export function withExactKeys<T>(work: () => T): T {
-  return withKeyMode(true, work);
+/** Runs `callback` with canonical encodings that distinguish key orders and the sign of zero. */
+export function withExactKeys<T>(callback: () => T): T {
+  return withKeyMode(true, callback);
 }
 
-/** Runs `work` with sorted keys, even within {@link withExactKeys}: a digest must be the same everywhere. */
-export function withSortedKeys<T>(work: () => T): T {
-  return withKeyMode(false, work);
+/** Runs `callback` with sorted keys, even within {@link withExactKeys}: a digest must be the same everywhere. */
+export function withSortedKeys<T>(callback: () => T): T {
+  return withKeyMode(false, callback);
 }
 
-function withKeyMode<T>(exact: boolean, work: () => T): T {
+function withKeyMode<T>(exact: boolean, callback: () => T): T {
   const before = isExact;
   isExact = exact;
   try {
-    return work();
+    return callback();
   } finally {
     isExact = before;
   }
@@ -202,8 +202,8 @@ export function aliasingKey(value: unknown): string {
 
 /** A cache of encodings by object. {@link withExactKeys} has a separate one. */
 export function encodingCache(): () => WeakMap<object, string> {
-  const [usual, exact] = [new WeakMap<object, string>(), new WeakMap<object, string>()];
-  return () => (isExact ? exact : usual);
+  const [sorted, exact] = [new WeakMap<object, string>(), new WeakMap<object, string>()];
+  return () => (isExact ? exact : sorted);
 }
 
 /** Whether two values with the same canonical encoding also agree in key order, the sign of zero and aliasing. */
@@ -234,11 +234,11 @@ const keyCache = encodingCache();
 
 /** {@link canonical} of an immutable object, computed once for each object. */
 export function keyOf(value: object, path?: string): string {
-  const known = keyCache();
-  let key = known.get(value);
+  const cache = keyCache();
+  let key = cache.get(value);
   if (key === undefined) {
     key = canonical(value, path);
-    known.set(value, key);
+    cache.set(value, key);
   }
   return key;
 }

@@ -14,12 +14,12 @@ export interface SchemaError {
 /** Validates a value. Returns undefined if it is valid. */
 export type Schema = (value: unknown) => SchemaError | undefined;
 
-/** Throws a {@link UserError} that begins with `what` unless the value matches the schema. */
-export function validateSchema(schema: Schema, value: unknown, what: string): void {
+/** Throws a {@link UserError} that begins with `label` unless the value matches the schema. */
+export function validateSchema(schema: Schema, value: unknown, label: string): void {
   const error = schema(value);
   if (error === undefined) return;
   const { path, says } = error;
-  throw new UserError(path === '' ? `${what}${says}` : `${what}: ${path}${says}`);
+  throw new UserError(path === '' ? `${label}${says}` : `${label}: ${path}${says}`);
 }
 
 /** Formats a value for a message, truncated if it is long. */
@@ -32,26 +32,26 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-function valueSchema(legal: string, isLegal: (value: unknown) => boolean): Schema {
+function valueSchema(expected: string, isValid: (value: unknown) => boolean): Schema {
   return (value) =>
-    isLegal(value)
+    isValid(value)
       ? undefined
-      : { path: '', says: ` is ${previewValue(value)}; it must be ${legal}` };
+      : { path: '', says: ` is ${previewValue(value)}; it must be ${expected}` };
 }
 
-function numberSchema(legal: string, isLegal: (value: number) => boolean): Schema {
+function numberSchema(expected: string, isValid: (value: number) => boolean): Schema {
   return valueSchema(
-    legal,
-    (value) => typeof value === 'number' && Number.isFinite(value) && isLegal(value),
+    expected,
+    (value) => typeof value === 'number' && Number.isFinite(value) && isValid(value),
   );
 }
 
 export const anySchema: Schema = () => undefined;
 export const booleanSchema = valueSchema('true or false', (value) => typeof value === 'boolean');
 export const stringSchema = valueSchema('a string', (value) => typeof value === 'string');
-/** A schema for a non-empty string. `legal` describes the expected value in errors: `the name of a node`. */
-export function nonEmptyStringSchema(legal: string): Schema {
-  return valueSchema(legal, (value) => typeof value === 'string' && value !== '');
+/** A schema for a non-empty string. `expected` describes the expected value in errors: `the name of a node`. */
+export function nonEmptyStringSchema(expected: string): Schema {
+  return valueSchema(expected, (value) => typeof value === 'string' && value !== '');
 }
 export const nameSchema = nonEmptyStringSchema('a non-empty string');
 export const durationSchema = numberSchema(
@@ -70,22 +70,20 @@ export const positiveIntegerSchema = numberSchema(
   (value) => Number.isSafeInteger(value) && value >= 1,
 );
 
-export function oneOf(words: readonly string[]): Schema {
+export function oneOf(choices: readonly string[]): Schema {
   return (value) => {
-    if (typeof value === 'string' && words.includes(value)) return undefined;
-    const likely = suggestion(String(value), words);
-    const end = likely.includes('did you mean')
-      ? likely
-      : `; it must be one of ${words.join(', ')}`;
+    if (typeof value === 'string' && choices.includes(value)) return undefined;
+    const hint = suggestion(String(value), choices);
+    const end = hint.includes('did you mean') ? hint : `; it must be one of ${choices.join(', ')}`;
     return { path: '', says: ` is ${previewValue(value)}${end}` };
   };
 }
 
-/** A schema for an array of `item`. `legal` describes the expected array in errors: `a list of nodes`. */
-export function listOf(item: Schema, legal: string): Schema {
+/** A schema for an array of `item`. `expected` describes the expected array in errors: `a list of nodes`. */
+export function listOf(item: Schema, expected: string): Schema {
   return (value) => {
     if (!Array.isArray(value))
-      return { path: '', says: ` is ${previewValue(value)}; it must be ${legal}` };
+      return { path: '', says: ` is ${previewValue(value)}; it must be ${expected}` };
     for (const [index, one] of value.entries()) {
       const error = item(one);
       if (error !== undefined) return prefixErrorPath(`[${index}]`, error);
@@ -95,9 +93,9 @@ export function listOf(item: Schema, legal: string): Schema {
 }
 
 /** A schema for an array of two elements. */
-export function pairOf(item: Schema, legal: string): Schema {
-  const list = listOf(item, legal);
-  const pair = valueSchema(legal, (value) => Array.isArray(value) && value.length === 2);
+export function pairOf(item: Schema, expected: string): Schema {
+  const list = listOf(item, expected);
+  const pair = valueSchema(expected, (value) => Array.isArray(value) && value.length === 2);
   return (value) => pair(value) ?? list(value);
 }
 
@@ -123,11 +121,11 @@ export function objectSchema<T extends object>(
 ): Schema {
   const entries: readonly (readonly [string, Schema])[] = Object.entries<Schema>(required);
   const others: readonly (readonly [string, Schema])[] = Object.entries<Schema>(optional);
-  const known = [...entries, ...others].map(([key]) => key);
+  const validKeys = [...entries, ...others].map(([key]) => key);
   return (value) => {
     if (!isRecord(value)) return notAnObjectError(value);
-    const unknown = unknownFieldError(value, known);
-    if (unknown !== undefined) return unknown;
+    const unknownError = unknownFieldError(value, validKeys);
+    if (unknownError !== undefined) return unknownError;
     for (const [key, schema] of entries) {
       if (value[key] === undefined) return { path: key, says: ' is missing' };
       const error = schema(value[key]);
@@ -142,13 +140,15 @@ export function objectSchema<T extends object>(
 }
 
 /** A schema for a discriminated union of objects, tagged by the field `key`. */
-export function unionSchema(key: string, forms: Readonly<Record<string, Schema>>): Schema {
-  const kind = oneOf(Object.keys(forms));
+export function unionSchema(key: string, variants: Readonly<Record<string, Schema>>): Schema {
+  const kind = oneOf(Object.keys(variants));
   return (value) => {
     if (!isRecord(value)) return notAnObjectError(value);
     if (value[key] === undefined) return { path: key, says: ' is missing' };
     const error = kind(value[key]);
-    return error === undefined ? forms[value[key] as string]?.(value) : prefixErrorPath(key, error);
+    return error === undefined
+      ? variants[value[key] as string]?.(value)
+      : prefixErrorPath(key, error);
   };
 }
 
@@ -157,8 +157,8 @@ export const distributionSchema: Schema = (value) => {
   const error = distributionKindSchema(value);
   if (error !== undefined) return error;
   const distribution = value as Distribution;
-  const says = distributionError(distribution);
-  if (says !== undefined) return { path: '', says };
+  const message = distributionError(distribution);
+  if (message !== undefined) return { path: '', says: message };
   return unknownFieldError(distribution, ['kind', ...distributionFields[distribution.kind]]);
 };
 const distributionKindSchema = unionSchema(
@@ -167,10 +167,10 @@ const distributionKindSchema = unionSchema(
 );
 
 /** An unknown field is rejected, since it is probably a typo. A field that is undefined counts as absent. */
-function unknownFieldError(value: object, known: readonly string[]): SchemaError | undefined {
+function unknownFieldError(value: object, validKeys: readonly string[]): SchemaError | undefined {
   for (const key of Object.keys(value))
-    if (!known.includes(key) && value[key as keyof object] !== undefined)
-      return { path: key, says: ` is not a known field${suggestion(key, known)}` };
+    if (!validKeys.includes(key) && value[key as keyof object] !== undefined)
+      return { path: key, says: ` is not a known field${suggestion(key, validKeys)}` };
   return undefined;
 }
 

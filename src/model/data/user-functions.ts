@@ -8,29 +8,29 @@ const asyncFunction = (async () => {}).constructor;
  * Throws a {@link UserError} for a function that cannot return a value: an async function, whose promise is truthy,
  * or a block body without `return`.
  */
-export function validateReturnsValue(given: unknown, what: string): void {
-  validateSynchronous(given, what);
-  if (returnsNothing(given as object))
+export function validateReturnsValue(value: unknown, label: string): void {
+  validateSynchronous(value, label);
+  if (returnsNothing(value as object))
     throw new UserError(
-      `${what} returns nothing: its body has braces and no return; write return, or put an object in parentheses, () => ({ ... })`,
+      `${label} returns nothing: its body has braces and no return; write return, or put an object in parentheses, () => ({ ... })`,
     );
 }
 
 /** Throws a {@link UserError} unless the value is a synchronous function. */
 export function validateSynchronous(
-  given: unknown,
-  what: string,
+  value: unknown,
+  label: string,
   hint = 'leave out async and await',
 ): void {
-  if (typeof given !== 'function')
-    throw new UserError(`${what} is ${formatValue(given)}; it must be a function`);
-  if (given instanceof asyncFunction)
-    throw new UserError(`${what} is async: it returns a promise, which is never awaited; ${hint}`);
+  if (typeof value !== 'function')
+    throw new UserError(`${label} is ${formatValue(value)}; it must be a function`);
+  if (value instanceof asyncFunction)
+    throw new UserError(`${label} is async: it returns a promise, which is never awaited; ${hint}`);
 }
 
 /** Whether the value is a promise or any other thenable. */
-export function isPromise(given: unknown): boolean {
-  return typeof (given as { readonly then?: unknown } | null | undefined)?.then === 'function';
+export function isPromise(value: unknown): boolean {
+  return typeof (value as { readonly then?: unknown } | null | undefined)?.then === 'function';
 }
 
 /**
@@ -38,25 +38,25 @@ export function isPromise(given: unknown): boolean {
  * `orders.length && ...`. Throws a {@link UserError} for truthy values other than true, such as a count, a promise or
  * a function that was not called.
  */
-export function toBoolean(answer: unknown, what: string): boolean {
-  if (typeof answer === 'boolean') return answer;
-  if (!answer) return false;
+export function toBoolean(result: unknown, label: string): boolean {
+  if (typeof result === 'boolean') return result;
+  if (!result) return false;
   throw new UserError(
-    `${what} returns ${isPromise(answer) ? 'a promise' : formatValue(answer)}; it must return true or false${typeof answer === 'number' ? ', so compare the number, as in n > 0' : ''}`,
+    `${label} returns ${isPromise(result) ? 'a promise' : formatValue(result)}; it must return true or false${typeof result === 'number' ? ', so compare the number, as in n > 0' : ''}`,
   );
 }
 
 /** Caches the results of `returnsNothing`, because the same functions may be validated in every run. */
 const returnsNothingCache = new WeakMap<object, boolean>();
 
-function returnsNothing(given: object): boolean {
-  let answer = returnsNothingCache.get(given);
-  if (answer === undefined) {
-    const text = Function.prototype.toString.call(given);
-    answer = hasBlockBody(text) && !/\b(?:return|throw|yield)\b|\[native code\]/.test(text);
-    returnsNothingCache.set(given, answer);
+function returnsNothing(callback: object): boolean {
+  let result = returnsNothingCache.get(callback);
+  if (result === undefined) {
+    const text = Function.prototype.toString.call(callback);
+    result = hasBlockBody(text) && !/\b(?:return|throw|yield)\b|\[native code\]/.test(text);
+    returnsNothingCache.set(callback, result);
   }
-  return answer;
+  return result;
 }
 
 /** Whether the body of a function is a block, `{ ... }`, which needs a `return`. */
@@ -79,11 +79,11 @@ const readOnlyFunctions = new WeakSet<object>();
  * Declares that a function does not retain or mutate its arguments, and uses `===` on them only as a shortcut. It then
  * gets no defensive copies, whose cost grows with the data.
  */
-export function markReadOnly<F extends object>(given: F): F {
-  readOnlyFunctions.add(given);
-  return given;
+export function markReadOnly<F extends object>(callback: F): F {
+  readOnlyFunctions.add(callback);
+  return callback;
 }
 
-export function isMarkedReadOnly(given: object): boolean {
-  return readOnlyFunctions.has(given);
+export function isMarkedReadOnly(callback: object): boolean {
+  return readOnlyFunctions.has(callback);
 }

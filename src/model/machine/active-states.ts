@@ -31,9 +31,9 @@ function isCompleteConfiguration(active: readonly AnyStateNode[]): boolean {
   return active.every((node) => {
     const { parent, type } = node;
     if (parent !== undefined && !active.includes(parent)) return false;
-    const inside = active.filter((one) => one.parent === node).length;
-    if (type === 'compound') return inside === 1;
-    return type !== 'parallel' || inside === regionCount(node);
+    const activeChildCount = active.filter((one) => one.parent === node).length;
+    if (type === 'compound') return activeChildCount === 1;
+    return type !== 'parallel' || activeChildCount === regionCount(node);
   });
 }
 
@@ -44,12 +44,12 @@ function regionCount({ states }: AnyStateNode): number {
 /** Pairs of states that were entered in the opposite of their declaration order, if that order matters. */
 function invertedPairs(active: readonly AnyStateNode[]): string {
   const leaves = active.filter((node) => isLeaf(node) && eventlessTransitions(node).length > 0);
-  const exchanged: string[] = [];
-  for (const [place, first] of leaves.entries())
-    for (const second of leaves.slice(place + 1))
+  const inverted: string[] = [];
+  for (const [index, first] of leaves.entries())
+    for (const second of leaves.slice(index + 1))
       if (first.order > second.order && doesOrderMatter(first, second))
-        exchanged.push(`${first.id}<${second.id}`);
-  return exchanged.sort().join();
+        inverted.push(`${first.id}<${second.id}`);
+  return inverted.sort().join();
 }
 
 /** Whether the state is a leaf. XState searches for `always` transitions from each active leaf upwards. */
@@ -63,8 +63,8 @@ const eventlessCache = new WeakMap<AnyStateNode, readonly AnyTransitionDefinitio
 function eventlessTransitions(node: AnyStateNode): readonly AnyTransitionDefinition[] {
   let found = eventlessCache.get(node);
   if (found === undefined) {
-    const around = node.parent === undefined ? [] : eventlessTransitions(node.parent);
-    found = [...(node.always ?? []), ...around];
+    const inherited = node.parent === undefined ? [] : eventlessTransitions(node.parent);
+    found = [...(node.always ?? []), ...inherited];
     eventlessCache.set(node, found);
   }
   return found;
@@ -79,17 +79,17 @@ function doesOrderMatter(one: AnyStateNode, other: AnyStateNode): boolean {
   // Skip transitions of a common ancestor: both states select them, so their order does not matter.
   const all = eventlessTransitions(one);
   const others = eventlessTransitions(other);
-  const answer = all.some((transition) =>
+  const matters = all.some((transition) =>
     others.some(
-      (rival) =>
-        !(all.includes(rival) && others.includes(transition)) &&
-        ((transition.actions.length > 0 && rival.actions.length > 0) ||
-          mayConflict(transition, rival)),
+      (otherTransition) =>
+        !(all.includes(otherTransition) && others.includes(transition)) &&
+        ((transition.actions.length > 0 && otherTransition.actions.length > 0) ||
+          mayConflict(transition, otherTransition)),
     ),
   );
-  const ofOne = orderMattersCache.get(one) ?? new WeakMap<AnyStateNode, boolean>();
-  orderMattersCache.set(one, ofOne.set(other, answer));
-  return answer;
+  const cacheRow = orderMattersCache.get(one) ?? new WeakMap<AnyStateNode, boolean>();
+  orderMattersCache.set(one, cacheRow.set(other, matters));
+  return matters;
 }
 
 /** Whether the transitions conflict: both exit a common state. XState takes the inner one, else the first. */
@@ -97,8 +97,8 @@ function mayConflict(one: AnyTransitionDefinition, other: AnyTransitionDefinitio
   if (one.target === undefined || other.target === undefined) return false;
   if (isWithin(one.source, other.source) || isWithin(other.source, one.source)) return false;
   const left = transitionDomain(one);
-  const alsoLeft = transitionDomain(other);
-  return isWithin(left, alsoLeft) || isWithin(alsoLeft, left);
+  const otherDomain = transitionDomain(other);
+  return isWithin(left, otherDomain) || isWithin(otherDomain, left);
 }
 
 /** A state that contains all states that the transition exits. */
@@ -108,14 +108,17 @@ function transitionDomain({ source, target, reenter }: AnyTransitionDefinition):
   // The target of a history state depends on the snapshot.
   if (targets.some(({ type }) => type === 'history')) return root;
   if (!reenter && targets.every((one) => isWithin(one, source))) return source;
-  let around = source.parent;
-  while (around !== undefined && !targets.every((one) => one !== around && isWithin(one, around)))
-    around = around.parent;
-  return around ?? root;
+  let ancestor = source.parent;
+  while (
+    ancestor !== undefined &&
+    !targets.every((one) => one !== ancestor && isWithin(one, ancestor))
+  )
+    ancestor = ancestor.parent;
+  return ancestor ?? root;
 }
 
-function isWithin(node: AnyStateNode, around: AnyStateNode | undefined): boolean {
+function isWithin(node: AnyStateNode, ancestor: AnyStateNode | undefined): boolean {
   for (let one: AnyStateNode | undefined = node; one !== undefined; one = one.parent)
-    if (one === around) return true;
+    if (one === ancestor) return true;
   return false;
 }

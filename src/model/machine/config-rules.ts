@@ -67,15 +67,17 @@ export function rejectMisspeltConfig(node: AnyStateNode, at: string): void {
       rejectMisspelt(transition, transitionFields, `${at}: a transition`);
 }
 
-function valuesOf(given: unknown): readonly unknown[] {
-  return typeof given === 'object' && given !== null ? Object.values(given) : [];
+function valuesOf(value: unknown): readonly unknown[] {
+  return typeof value === 'object' && value !== null ? Object.values(value) : [];
 }
 
-function rejectMisspelt(given: object, known: readonly string[], what: string): void {
-  for (const key of Object.keys(given)) {
-    if (known.includes(key)) continue;
-    const meant = Object.hasOwn(renamedFields, key) ? renamedFields[key] : closestName(key, known);
-    if (meant !== undefined)
-      throw new UserError(`${what} has no field "${key}"; did you mean "${meant}"?`);
+function rejectMisspelt(value: object, validFields: readonly string[], label: string): void {
+  for (const key of Object.keys(value)) {
+    if (validFields.includes(key)) continue;
+    const closest = Object.hasOwn(renamedFields, key)
+      ? renamedFields[key]
+      : closestName(key, validFields);
+    if (closest !== undefined)
+      throw new UserError(`${label} has no field "${key}"; did you mean "${closest}"?`);
   }
 }

@@ -92,17 +92,17 @@ export class ContextUpdater {
     } else for (const key of Object.keys(update)) this.set(key, (update as Context)[key]);
   }
 
-  /** Ends an update. Unless `mayKeep` is set, the context becomes a new object even if no field has changed. */
-  commit(mayKeep: boolean): void {
-    const isKept = mayKeep && this.shape !== undefined && !this.#profile.isIdentityVisible;
-    if (this.#draft === undefined && isKept) return;
+  /** Ends an update. Unless `mayReuse` is set, the context becomes a new object even if no field has changed. */
+  commit(mayReuse: boolean): void {
+    const isReused = mayReuse && this.shape !== undefined && !this.#profile.isIdentityVisible;
+    if (this.#draft === undefined && isReused) return;
     this.context = this.#draft ?? this.#copy();
     this.#draft = undefined;
     this.shape ??= this.#shapeOf(this.context);
   }
 
   /** Call this with each event that the machine raises. If one contains the context, all later updates copy it. */
-  raised(event: unknown): void {
+  noteRaised(event: unknown): void {
     this.#profile.isIdentityVisible ||=
       budgetAfterSearch(event, this.context, maxSearchedObjects) < 0;
   }
@@ -119,14 +119,14 @@ export class ContextUpdater {
   }
 }
 
-/** Searches the value for `wanted`. Returns the remaining budget of objects: negative if it is found or exhausted. */
-function budgetAfterSearch(value: unknown, wanted: object, budget: number): number {
+/** Searches the value for `target`. Returns the remaining budget of objects: negative if it is found or exhausted. */
+function budgetAfterSearch(value: unknown, target: object, budget: number): number {
   if (typeof value !== 'object' || value === null) return budget;
-  if (value === wanted) return -1;
+  if (value === target) return -1;
   let left = budget - 1;
   for (const key in value) {
     if (left < 0) break;
-    left = budgetAfterSearch((value as Context)[key], wanted, left);
+    left = budgetAfterSearch((value as Context)[key], target, left);
   }
   return left;
 }

@@ -13,23 +13,24 @@ const effectFields: Readonly<Record<Effect['type'], Readonly<Record<string, true
 };
 
 /** Whether the value has the fields of an effect. */
-export function isEffect(given: object | null): boolean {
-  const { type, ...rest } = (given ?? {}) as { readonly type?: string };
-  const known = Object.hasOwn(effectFields, String(type))
+export function isEffect(value: object | null): boolean {
+  const { type, ...rest } = (value ?? {}) as { readonly type?: string };
+  const validFields = Object.hasOwn(effectFields, String(type))
     ? effectFields[type as Effect['type']]
     : {};
-  return Object.keys(rest).length > 0 && Object.keys(rest).every((key) => key in known);
+  return Object.keys(rest).length > 0 && Object.keys(rest).every((key) => key in validFields);
 }
 
 /** Returns the effect if it is valid, else throws a {@link UserError}. Called for every effect, so it must be fast. */
-export function validateEffect(given: unknown): Effect {
-  const effect = given as Effect;
-  const known = typeof given === 'object' && given !== null ? effectFields[effect.type] : undefined;
-  if (known === undefined) return rejectEffect(given);
+export function validateEffect(value: unknown): Effect {
+  const effect = value as Effect;
+  const validFields =
+    typeof value === 'object' && value !== null ? effectFields[effect.type] : undefined;
+  if (validFields === undefined) return rejectEffect(value);
   for (const key in effect)
-    if (!(key in known))
+    if (!(key in validFields))
       throw new UserError(
-        `it emits a ${effect.type} with the unknown field "${key}"${suggestion(key, Object.keys(known))}`,
+        `it emits a ${effect.type} with the unknown field "${key}"${suggestion(key, Object.keys(validFields))}`,
       );
   switch (effect.type) {
     case 'send': {
@@ -66,10 +67,10 @@ export function validateEffect(given: unknown): Effect {
 
 function validateWriteEvents({ completion, failure }: Pick<Write, 'completion' | 'failure'>): void {
   const names: readonly unknown[] = [completion, failure];
-  const wrong = names.find((name) => name !== undefined && typeof name !== 'string');
-  if (wrong !== undefined)
+  const invalid = names.find((name) => name !== undefined && typeof name !== 'string');
+  if (invalid !== undefined)
     throw new UserError(
-      `it writes to the disk with the completion or failure event ${formatValue(wrong)}; an event is named by its type: write(record, 'forced', 'SAVED', 'FAILED')`,
+      `it writes to the disk with the completion or failure event ${formatValue(invalid)}; an event is named by its type: write(record, 'forced', 'SAVED', 'FAILED')`,
     );
 }
 
@@ -81,10 +82,11 @@ function rejectMessage(to: unknown, message: unknown): never {
   );
 }
 
-function rejectEffect(given: unknown): never {
-  const type = (given as { readonly type?: unknown } | null | undefined)?.type;
-  const meant = typeof type === 'string' ? closestName(type, Object.keys(effectFields)) : undefined;
+function rejectEffect(value: unknown): never {
+  const type = (value as { readonly type?: unknown } | null | undefined)?.type;
+  const closest =
+    typeof type === 'string' ? closestName(type, Object.keys(effectFields)) : undefined;
   throw new UserError(
-    `it emits ${formatValue(given)}, which is not an effect${meant === undefined ? "; to send a message, emit(send('bank', { type: 'CHARGE' }))" : `; did you mean "${meant}"?`}`,
+    `it emits ${formatValue(value)}, which is not an effect${closest === undefined ? "; to send a message, emit(send('bank', { type: 'CHARGE' }))" : `; did you mean "${closest}"?`}`,
   );
 }

@@ -105,30 +105,31 @@ export class Implementations {
     }
   }
 
-  /** Resolves an action to an instruction. `given` is an inline action, a name, or `{ type, params }`. */
-  action(given: unknown): Instruction {
-    if (typeof given === 'function') return resolvedAction(given, given.name || '(anonymous)');
-    if (typeof given === 'string') return resolvedAction(this.#actions[given], given);
-    const { type, params } = given as NamedReference;
-    return resolvedAction(this.#actions[type], type, params);
+  /** Resolves an action to an instruction. `reference` is an inline action, a name, or `{ type, params }`. */
+  action(reference: unknown): Instruction {
+    if (typeof reference === 'function')
+      return resolveAction(reference, reference.name || '(anonymous)');
+    if (typeof reference === 'string') return resolveAction(this.#actions[reference], reference);
+    const { type, params } = reference as NamedReference;
+    return resolveAction(this.#actions[type], type, params);
   }
 
-  /** Resolves a guard to a function. `given` is an inline guard, a name, or `{ type, params }`. */
-  guard(given: unknown): Guard {
-    if (typeof given === 'function') return this.#resolvedGuard(given, undefined);
+  /** Resolves a guard to a function. `reference` is an inline guard, a name, or `{ type, params }`. */
+  guard(reference: unknown): Guard {
+    if (typeof reference === 'function') return this.#resolveGuard(reference, undefined);
     const { type, params } = (
-      typeof given === 'string' ? { type: given } : given
+      typeof reference === 'string' ? { type: reference } : reference
     ) as NamedReference;
-    const named = this.#guards[type];
-    if (typeof named === 'function') return this.#resolvedGuard(named, params);
+    const implementation = this.#guards[type];
+    if (typeof implementation === 'function') return this.#resolveGuard(implementation, params);
     // A name may be an alias of another name. It is resolved on use, as XState does.
     return (scope, event) => {
-      if (!named) throw new Error(`Guard '${type}' is not implemented.'.`);
-      return this.guard(named)(scope, event);
+      if (!implementation) throw new Error(`Guard '${type}' is not implemented.'.`);
+      return this.guard(implementation)(scope, event);
     };
   }
 
-  #resolvedGuard(guard: object, params: unknown): Guard {
+  #resolveGuard(guard: object, params: unknown): Guard {
     if (!('check' in guard)) {
       const test = guard as (args: object, params: unknown) => unknown;
       return ({ context }, event) => test({ context, event }, paramsOf(params, context, event));
@@ -165,7 +166,7 @@ export function paramsOf(params: unknown, context: unknown, event: EventObject):
   return typeof params === 'function' ? params({ context, event }) : params;
 }
 
-function resolvedAction(action: unknown, name: string, params?: unknown): Instruction {
+function resolveAction(action: unknown, name: string, params?: unknown): Instruction {
   if (!action || !('resolve' in (action as object)))
     return instruction('unsupported', undefined, undefined, name);
   const builtIn = action as BuiltInAction;

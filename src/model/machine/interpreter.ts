@@ -201,8 +201,11 @@ export class Interpreter implements GuardScope {
     try {
       return guard === undefined || guard(this, this.#event);
     } catch (error) {
-      const given = transition.guard as string | { readonly type?: string };
-      const name = typeof given === 'string' ? given : typeof given === 'object' && given.type;
+      const guardReference = transition.guard as string | { readonly type?: string };
+      const name =
+        typeof guardReference === 'string'
+          ? guardReference
+          : typeof guardReference === 'object' && guardReference.type;
       throw new Error(
         `Unable to evaluate guard ${name ? `'${name}' ` : ''}in transition for event '${this.#event.type}' in state node '${transition.source.id}':\n${(error as Error).message}`,
       );
@@ -255,7 +258,7 @@ export class Interpreter implements GuardScope {
         return this.#enqueueActions(operand as UserFunction, params);
       case 'output':
         this.#stateOutput = this.#resolveOutput(operand, this.#event);
-        this.#updater.raised(this.#stateOutput);
+        this.#updater.noteRaised(this.#stateOutput);
         return;
       case 'done event':
         this.#internalQueue.push(this.#doneEvent(name, option));
@@ -291,15 +294,18 @@ export class Interpreter implements GuardScope {
     this.#changes++;
   }
 
-  #raise({ operand, name: id, option: given }: Instruction, params: unknown): void {
+  #raise({ operand, name: id, option: delayReference }: Instruction, params: unknown): void {
     if (typeof operand === 'string')
       throw new Error(
         `Only event objects may be used with raise; use raise({ type: "${operand}" }) instead`,
       );
     const event = this.#resolve(operand, params) as EventObject;
-    this.#updater.raised(event);
-    const named = typeof given === 'string' ? this.#machine.implementations.delays[given] : given;
-    const delay = this.#resolve(named, params);
+    this.#updater.noteRaised(event);
+    const implementation =
+      typeof delayReference === 'string'
+        ? this.#machine.implementations.delays[delayReference]
+        : delayReference;
+    const delay = this.#resolve(implementation, params);
     if (typeof delay !== 'number') this.#internalQueue.push(event);
     if (delay !== undefined) this.#listener.delayed(event, id, delay as number);
   }

@@ -66,12 +66,12 @@ export interface StepCoverage {
  */
 let currentCoverage: { transitions: AnyTransitionDefinition[]; nodes: AnyStateNode[] } | undefined;
 
-/** Runs `work` with coverage: each step reports its transitions and states. */
-export function withCoverage<T>(work: () => T): T {
+/** Runs `callback` with coverage: each step reports its transitions and states. */
+export function withCoverage<T>(callback: () => T): T {
   const before = currentCoverage;
   currentCoverage = { transitions: [], nodes: [] };
   try {
-    return work();
+    return callback();
   } finally {
     currentCoverage = before;
   }
@@ -105,13 +105,13 @@ const emptyList: readonly never[] = [];
  */
 export function createStepper(process: Process, address: string): Stepper {
   const { machine, binding } = withDataDelays(process);
-  const given = process.delays ?? {};
+  const processDelays = process.delays ?? {};
   const outcome = new StepOutcome(binding);
   const interpreter = new Interpreter(machine, address, outcome);
 
   const begin = (timers: readonly Timer[]): void => {
     if (currentCoverage !== undefined) currentCoverage = { transitions: [], nodes: [] };
-    binding.given = given;
+    binding.given = processDelays;
     outcome.begin(timers);
   };
 
@@ -127,9 +127,13 @@ export function createStepper(process: Process, address: string): Stepper {
     );
   };
 
-  const guarded = <T>(from: AnyMachineSnapshot | undefined, type: string, work: () => T): T => {
+  const runGuarded = <T>(
+    from: AnyMachineSnapshot | undefined,
+    type: string,
+    callback: () => T,
+  ): T => {
     try {
-      return withoutClockOrRandom(work);
+      return withoutClockOrRandom(callback);
     } catch (error) {
       throw stepError(from, type, error);
     }
@@ -142,7 +146,7 @@ export function createStepper(process: Process, address: string): Stepper {
 
   /**
    * Computes a step with error handling and, if it is sampled, the purity check. It is a separate function so that
-   * {@link take} allocates no closure for other steps.
+   * {@link takeStep} allocates no closure for other steps.
    */
   const computeGuarded = (
     history: StepHistory | undefined,
@@ -150,13 +154,19 @@ export function createStepper(process: Process, address: string): Stepper {
     timers: readonly Timer[],
     event: EventObject,
   ): LocalStep => {
-    const once = () => compute(snapshot, timers, event);
-    return guarded(snapshot, event.type, () =>
-      history === undefined ? once() : computePureStep(history, snapshot, event, once),
+    const computeOnce = () => compute(snapshot, timers, event);
+    return runGuarded(snapshot, event.type, () =>
+      history === undefined
+        ? computeOnce()
+        : computePureStep(history, snapshot, event, computeOnce),
     );
   };
 
-  const take = (state: ProcessState, timers: readonly Timer[], event: EventObject): LocalStep => {
+  const takeStep = (
+    state: ProcessState,
+    timers: readonly Timer[],
+    event: EventObject,
+  ): LocalStep => {
     const { snapshot } = state;
     // Like an actor, a machine in a final state ignores events.
     if (snapshot.status !== 'active')
@@ -172,42 +182,42 @@ export function createStepper(process: Process, address: string): Stepper {
   };
 
   const start = (input: unknown): LocalStep => {
-    const once = (): LocalStep => {
+    const computeOnce = (): LocalStep => {
       begin(noTimers);
       return outcome.finish(interpreter.start(input));
     };
     const history = sampleStep(machine, 'start');
     return history === undefined
-      ? once()
-      : computePureStep(history, undefined, { type: 'start', input }, once);
+      ? computeOnce()
+      : computePureStep(history, undefined, { type: 'start', input }, computeOnce);
   };
 
   const enabled = (snapshot: AnyMachineSnapshot, event: EventObject) =>
     interpreter.enabled(snapshot, copyForDelivery(event));
-  const can = testPureGuards();
+  const checkPureGuard = testPureGuards();
   return {
     machine,
-    start: (input) => guarded(undefined, 'its start', () => start(input)),
-    step: (state, event) => take(state, state.timers, copyForDelivery(event)),
-    fire: (state, timer, event) => take(state, removeFiredTimer(state.timers, timer), event),
+    start: (input) => runGuarded(undefined, 'its start', () => start(input)),
+    step: (state, event) => takeStep(state, state.timers, copyForDelivery(event)),
+    fire: (state, timer, event) => takeStep(state, removeFiredTimer(state.timers, timer), event),
     handles({ snapshot }, event) {
       if (snapshot.status !== 'active' || !interpreter.mayHandle(snapshot, event.type))
         return false;
-      return guarded(snapshot, event.type, () =>
-        can(() => enabled(snapshot, event).some(hasEffect)),
+      return runGuarded(snapshot, event.type, () =>
+        checkPureGuard(() => enabled(snapshot, event).some(hasEffect)),
       );
     },
     takes(state, event) {
       const { snapshot } = state;
       if (snapshot.status !== 'active') return false;
       const isTaken = () => enabled(snapshot, event).length > 0;
-      if (interpreter.mayHandle(snapshot, event.type) && guarded(snapshot, event.type, isTaken))
+      if (interpreter.mayHandle(snapshot, event.type) && runGuarded(snapshot, event.type, isTaken))
         return true;
       // The guard of an `always` transition may read an event that no state handles.
       const isEventless = ({ always = [] }: AnyStateNode) => always.length > 0;
       return (
         (snapshot._nodes as readonly AnyStateNode[]).some(isEventless) &&
-        take(state, state.timers, copyForDelivery(event)).state.snapshot !== snapshot
+        takeStep(state, state.timers, copyForDelivery(event)).state.snapshot !== snapshot
       );
     },
   };
@@ -238,8 +248,8 @@ class StepOutcome implements StepListener {
     this.#cancelled = undefined;
   }
 
-  emitted(given: unknown): void {
-    const effect = validateEffect(given);
+  emitted(value: unknown): void {
+    const effect = validateEffect(value);
     if (this.#effects === undefined) this.#effects = [effect];
     else this.#effects.push(effect);
   }
@@ -317,26 +327,29 @@ const preparedMachines = new WeakMap<AnyStateMachine, Map<string, PreparedMachin
  * in XState is a number. All processes with the same machine share one copy and its transition table; the binding
  * holds the delays of the process that takes the current step.
  */
-function withDataDelays({ machine: original, delays: given = {} }: Process): PreparedMachine {
-  const own = original.implementations.delays as Readonly<Record<string, unknown>>;
-  const names = [...new Set([...Object.keys(own), ...Object.keys(given)])];
-  let known = preparedMachines.get(original);
-  if (known === undefined) {
-    known = new Map();
-    preparedMachines.set(original, known);
+function withDataDelays({
+  machine: original,
+  delays: processDelays = {},
+}: Process): PreparedMachine {
+  const machineDelays = original.implementations.delays as Readonly<Record<string, unknown>>;
+  const names = [...new Set([...Object.keys(machineDelays), ...Object.keys(processDelays)])];
+  let cache = preparedMachines.get(original);
+  if (cache === undefined) {
+    cache = new Map();
+    preparedMachines.set(original, cache);
   }
   const key = names.join('\n');
-  let prepared = known.get(key);
+  let prepared = cache.get(key);
   if (prepared === undefined) {
-    prepared = prepareMachine(original, own, names);
-    known.set(key, prepared);
+    prepared = prepareMachine(original, machineDelays, names);
+    cache.set(key, prepared);
   }
   return prepared;
 }
 
 function prepareMachine(
   original: AnyStateMachine,
-  own: Readonly<Record<string, unknown>>,
+  machineDelays: Readonly<Record<string, unknown>>,
   names: readonly string[],
 ): PreparedMachine {
   const binding: DelayBinding = { given: {}, delay: '', distribution: { kind: 'constant', ms: 0 } };
@@ -346,16 +359,16 @@ function prepareMachine(
       const delay: Delay<AnyStateMachine> | undefined = binding.given[name];
       if (typeof delay === 'function') return delay(args);
       if (delay !== undefined) return delay;
-      const value = own[name];
+      const value = machineDelays[name];
       return { kind: 'constant', ms: typeof value === 'function' ? value(args) : value };
     };
-    let valid: Distribution | undefined;
+    let validated: Distribution | undefined;
     delays[name] = (args: { readonly context: never }): number => {
       const distribution = evaluate(args);
-      if (valid === undefined || distribution !== valid)
-        valid = validateDistribution(distribution, `the delay "${name}"`);
+      if (validated === undefined || distribution !== validated)
+        validated = validateDistribution(distribution, `the delay "${name}"`);
       binding.delay = name;
-      binding.distribution = valid;
+      binding.distribution = validated;
       return namedDelay;
     };
   }

@@ -52,10 +52,10 @@ export function validateMachine(process: Process): void {
   const { machine, delays = {}, suspects = {} } = process;
   // The validation depends only on the machine and these names, so it is not repeated for equal ones.
   const names = JSON.stringify([Object.keys(delays), Object.keys(suspects)]);
-  const known = validatedMachines.get(machine) ?? new Set();
-  if (known.has(names)) return;
+  const validated = validatedMachines.get(machine) ?? new Set();
+  if (validated.has(names)) return;
   rejectInMachine(process);
-  validatedMachines.set(machine, known.add(names));
+  validatedMachines.set(machine, validated.add(names));
 }
 
 function rejectInMachine(process: Process): void {
@@ -68,37 +68,39 @@ function rejectInMachine(process: Process): void {
   };
   const delays = new Set(Object.keys(implementations.delays));
   for (const name of Object.keys(process.delays ?? {})) delays.add(name);
-  const used = new Set<string>();
+  const usedDelays = new Set<string>();
 
   const at = (node: AnyStateNode): string =>
     `machine "${machine.id}", state "${node.path.join('.') || '(root)'}"`;
 
   const checkAction = (action: unknown, node: AnyStateNode): void => {
-    const named = typeof action === 'string' ? action : (action as ActionLike).type;
+    const actionName = typeof action === 'string' ? action : (action as ActionLike).type;
     if (typeof action === 'function') return checkImplementation(action, node);
-    if (named === undefined) return;
-    const implementation = implementations.actions[named];
+    if (actionName === undefined) return;
+    const implementation = implementations.actions[actionName];
     if (implementation === undefined) {
       if (typeof action === 'object' && isEffect(action))
         throw new UserError(
-          `${at(node)}: the effect ${named} is used directly as an action; write emit(${named}(...))`,
+          `${at(node)}: the effect ${actionName} is used directly as an action; write emit(${actionName}(...))`,
         );
-      const known = Object.keys(implementations.actions);
-      throw new UserError(`${at(node)}: no action is called "${named}"${suggestion(named, known)}`);
+      const validNames = Object.keys(implementations.actions);
+      throw new UserError(
+        `${at(node)}: no action is called "${actionName}"${suggestion(actionName, validNames)}`,
+      );
     }
-    checkImplementation(implementation, node, named);
+    checkImplementation(implementation, node, actionName);
   };
 
   const checkImplementation = (action: unknown, node: AnyStateNode, name?: string): void => {
     const { type, resolve, delay } = action as ActionLike;
-    const called = name === undefined ? 'a plain function' : `the plain function "${name}"`;
+    const description = name === undefined ? 'a plain function' : `the plain function "${name}"`;
     if (type !== undefined && type in unsupportedActions)
       throw new UserError(
         `${at(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}`,
       );
     if (resolve === undefined)
       throw new UserError(
-        `${at(node)}: ${called} is used as an action, which a pure step never runs; use assign(...) to change the context or emit(...) for an effect`,
+        `${at(node)}: ${description} is used as an action, which a pure step never runs; use assign(...) to change the context or emit(...) for an effect`,
       );
     if (type === 'xstate.raise') checkDelay(delay, node);
     rejectMissingValue(action as ActionLike, at(node), name);
@@ -111,7 +113,7 @@ function rejectInMachine(process: Process): void {
         `${at(node)}: raise has an inline delay function; give the delay a name, raise(event, { delay: 'name' }), and the duration in setup({ delays }) or in the delays of the process`,
       );
     if (typeof delay !== 'string') return;
-    used.add(delay);
+    usedDelays.add(delay);
     if (!delays.has(delay))
       throw new UserError(
         `${at(node)}: the delay "${delay}" has no duration; give it in setup({ delays }) or in the delays of the process`,
@@ -182,19 +184,19 @@ function rejectInMachine(process: Process): void {
     for (const child of Object.values(node.states)) visit(child);
   };
   visit(machine.root as AnyStateNode);
-  rejectUnknownDelays(process, used, new Set(Object.keys(implementations.delays)));
+  rejectUnknownDelays(process, usedDelays, new Set(Object.keys(implementations.delays)));
 }
 
 /** Rejects an action whose function returns a promise or nothing, since it would silently have no effect. */
 function rejectMissingValue(action: ActionLike, at: string, name: string | undefined): void {
   const { type = 'action', assignment, event, collect } = action;
-  const what = `${at}: the ${type.replace('xstate.', '')}${name === undefined ? '' : ` "${name}"`}`;
+  const label = `${at}: the ${type.replace('xstate.', '')}${name === undefined ? '' : ` "${name}"`}`;
   if (typeof assignment === 'object' && assignment !== null)
     for (const [field, value] of Object.entries(assignment))
-      rejectPromise(value, `${what} of ${field}`);
-  else rejectPromise(assignment, what);
-  rejectPromise(event, what);
-  if (collect !== undefined) rejectPromise(collect, what, true);
+      rejectPromise(value, `${label} of ${field}`);
+  else rejectPromise(assignment, label);
+  rejectPromise(event, label);
+  if (collect !== undefined) rejectPromise(collect, label, true);
 }
 
 /**
@@ -202,19 +204,19 @@ function rejectMissingValue(action: ActionLike, at: string, name: string | undef
  */
 function rejectUnknownDelays(
   process: Process,
-  used: ReadonlySet<string>,
+  usedDelays: ReadonlySet<string>,
   declared: ReadonlySet<string>,
 ): void {
-  const known = [...new Set([...used, ...declared])];
+  const validNames = [...new Set([...usedDelays, ...declared])];
   for (const [option, names] of [
     ['delays', Object.keys(process.delays ?? {})],
     ['suspects', Object.keys(process.suspects ?? {})],
     ['work', process.work ?? []],
   ] as const) {
     for (const name of names) {
-      if (used.has(name) || declared.has(name)) continue;
+      if (usedDelays.has(name) || declared.has(name)) continue;
       throw new UserError(
-        `machine "${process.machine.id}" has no delay called "${name}" (in ${option})${suggestion(name, known)}`,
+        `machine "${process.machine.id}" has no delay called "${name}" (in ${option})${suggestion(name, validNames)}`,
       );
     }
   }

@@ -35,8 +35,8 @@ export const knownFields = {
 type UnvalidatedOptions = Readonly<Record<string, unknown>>;
 
 /** Whether the value is an XState machine. */
-export function isMachine(given: unknown): given is AnyStateMachine {
-  const { root, transition } = (given ?? {}) as UnvalidatedOptions;
+export function isMachine(value: unknown): value is AnyStateMachine {
+  const { root, transition } = (value ?? {}) as UnvalidatedOptions;
   return typeof root === 'object' && typeof transition === 'function';
 }
 
@@ -58,56 +58,58 @@ export function validateProcess(options: unknown, caller: string): void {
       `${caller}: the machine is ${formatValue(machine)}; it must be made by createMachine or setup(...).createMachine`,
     );
   }
-  const what = `the process of machine "${machine.id}"`;
-  rejectUnknownFields(options, knownFields.process, what);
-  for (const [name, delay] of Object.entries(delays ?? {})) validateDelay(name, delay, what);
-  if (recover !== undefined) validateReturnsValue(recover, `${what}: recover`);
+  const label = `the process of machine "${machine.id}"`;
+  rejectUnknownFields(options, knownFields.process, label);
+  for (const [name, delay] of Object.entries(delays ?? {})) validateDelay(name, delay, label);
+  if (recover !== undefined) validateReturnsValue(recover, `${label}: recover`);
   for (const [name, peers] of Object.entries(suspects ?? {}))
     if (!Array.isArray(peers) && peers !== undefined)
-      validateReturnsValue(peers, `${what}: the suspects of "${name}"`);
-  validateList(choices, 'choices', what);
-  validateList(operations, 'operations', what);
-  validateList(work, 'work', what);
+      validateReturnsValue(peers, `${label}: the suspects of "${name}"`);
+  validateList(choices, 'choices', label);
+  validateList(operations, 'operations', label);
+  validateList(work, 'work', label);
   for (const choice of (choices ?? []) as readonly unknown[])
-    rejectUnknownFields(choice, knownFields.choice, `a choice of ${what}`);
+    rejectUnknownFields(choice, knownFields.choice, `a choice of ${label}`);
   for (const operation of (operations ?? []) as readonly unknown[])
     if (typeof (operation as UnvalidatedOptions | null)?.type !== 'string')
       throw new UserError(
-        `${what}: an operation is ${formatValue(operation)}; it must be an event, an object with a type`,
+        `${label}: an operation is ${formatValue(operation)}; it must be an event, an object with a type`,
       );
   if (clock !== undefined && typeof clock !== 'boolean' && clock !== 'in-runs')
     throw new UserError(
-      `${what}: clock is ${formatValue(clock)}; it must be true or false, or "in-runs"`,
+      `${label}: clock is ${formatValue(clock)}; it must be true or false, or "in-runs"`,
     );
   if (hears !== undefined && caller === 'defineFamily')
     throw new UserError(
-      `${what}: only a declared process can subscribe to marks, not an instance of a family`,
+      `${label}: only a declared process can subscribe to marks, not an instance of a family`,
     );
-  if (hears !== undefined) validateHears(hears, machine, what);
+  if (hears !== undefined) validateHears(hears, machine, label);
 }
 
-function validateHears(hears: unknown, machine: AnyStateMachine, what: string): void {
+function validateHears(hears: unknown, machine: AnyStateMachine, label: string): void {
   const isList = Array.isArray(hears) && hears.every((name) => typeof name === 'string');
   if (hears !== 'all' && !isList)
     throw new UserError(
-      `${what}: hears is ${formatValue(hears)}; it must be 'all', or a list of names of marks`,
+      `${label}: hears is ${formatValue(hears)}; it must be 'all', or a list of names of marks`,
     );
   if (!handlesEvent(machine, 'MARKED'))
-    throw new UserError(`${what} subscribes to marks, but no state handles the event MARKED`);
+    throw new UserError(`${label} subscribes to marks, but no state handles the event MARKED`);
 }
 
-function validateDelay(name: string, delay: unknown, what: string): void {
+function validateDelay(name: string, delay: unknown, label: string): void {
   if (delay === undefined) return;
-  const called = `${what}: the delay "${name}"`;
-  if (typeof delay === 'function') validateReturnsValue(delay, called);
+  const delayLabel = `${label}: the delay "${name}"`;
+  if (typeof delay === 'function') validateReturnsValue(delay, delayLabel);
   else if (typeof delay === 'number')
-    throw new UserError(`${called} is ${delay}; write constant(${delay}) for a fixed delay in ms`);
-  else validateDistribution(delay as Distribution, called);
+    throw new UserError(
+      `${delayLabel} is ${delay}; write constant(${delay}) for a fixed delay in ms`,
+    );
+  else validateDistribution(delay as Distribution, delayLabel);
 }
 
-function validateList(given: unknown, name: string, what: string): void {
-  if (given !== undefined && !Array.isArray(given))
-    throw new UserError(`${what}: ${name} is ${formatValue(given)}; it must be a list`);
+function validateList(value: unknown, name: string, label: string): void {
+  if (value !== undefined && !Array.isArray(value))
+    throw new UserError(`${label}: ${name} is ${formatValue(value)}; it must be a list`);
 }
 
 /** Validates the options of `defineNode`. */
@@ -131,15 +133,15 @@ export function validateNode(options: unknown): void {
 }
 
 /**
- * Rejects a machine function that returns a promise, because a step does not await it. Unless `mayBeSilent` is set, it
+ * Rejects a machine function that returns a promise, because a step does not await it. Unless `mayReturnNothing` is set, it
  * also rejects one that returns nothing. Values that are not functions are accepted.
  */
-export function rejectPromise(given: unknown, what: string, mayBeSilent = false): void {
-  if (typeof given !== 'function') return;
+export function rejectPromise(value: unknown, label: string, mayReturnNothing = false): void {
+  if (typeof value !== 'function') return;
   validateSynchronous(
-    given,
-    what,
+    value,
+    label,
     "call a service for asynchronous work: emit(send('service', request)), and handle its reply as an event",
   );
-  if (!mayBeSilent) validateReturnsValue(given, what);
+  if (!mayReturnNothing) validateReturnsValue(value, label);
 }

@@ -193,14 +193,14 @@ export type Replicas<TPrefix extends string, T> = {
   readonly [K in `${TPrefix}${1 | 2 | 3 | 4 | 5 | 6 | 7 | 8 | 9}`]?: T;
 };
 
-/** Creates `count` replicas named `prefix1` to `prefixN`, by calling `make(id, index)` with indexes from 1. */
+/** Creates `count` replicas named `prefix1` to `prefixN`, by calling `create(id, index)` with indexes from 1. */
 export function replicate<TPrefix extends string, T>(
   prefix: TPrefix,
   count: number,
-  make: (id: `${TPrefix}${number}`, index: number) => T,
+  create: (id: `${TPrefix}${number}`, index: number) => T,
 ): Replicas<TPrefix, T> {
-  const made: Record<string, T> = {};
+  const created: Record<string, T> = {};
   for (let index = 1; index <= count; index++)
-    made[`${prefix}${index}`] = make(`${prefix}${index}`, index);
-  return made as Replicas<TPrefix, T>;
+    created[`${prefix}${index}`] = create(`${prefix}${index}`, index);
+  return created as Replicas<TPrefix, T>;
 }

@@ -34,8 +34,8 @@ function forbiddenGlobals(): readonly [
   cheap: readonly ForbiddenGlobal[],
   expensive: readonly ForbiddenGlobal[],
 ] {
-  const world = globalThis as unknown as Readonly<Record<string, unknown>>;
-  const { performance, crypto, process } = world as Readonly<Record<string, object | undefined>>;
+  const globals = globalThis as unknown as Readonly<Record<string, unknown>>;
+  const { performance, crypto, process } = globals as Readonly<Record<string, object | undefined>>;
   const load = (process as { getBuiltinModule?: (name: string) => object } | undefined)
     ?.getBuiltinModule;
   const cheap: ForbiddenGlobal[] = [];
@@ -45,11 +45,16 @@ function forbiddenGlobals(): readonly [
     owner: object | undefined,
     label: string,
     names: string,
-    instead: string,
+    alternative: string,
   ): void => {
     for (const name of owner === undefined ? [] : names.split(' '))
       if (typeof (owner as GlobalOwner)[name] === 'function' && isWritable(owner as object, name))
-        found.push({ owner: owner as object, name, instead, called: `${label}${name}` });
+        found.push({
+          owner: owner as object,
+          name,
+          instead: alternative,
+          called: `${label}${name}`,
+        });
   };
   const prototypeOf = (one: object | undefined): object | undefined =>
     one === undefined ? undefined : (Object.getPrototypeOf(one) as object);
@@ -110,15 +115,15 @@ function patchedGlobals(): NonNullable<typeof patches> {
 
 function createPatch(forbidden: ForbiddenGlobal): GlobalPatch {
   const { owner, name, called, instead } = forbidden;
-  const real = (owner as GlobalOwner)[name] as (...args: readonly unknown[]) => unknown;
+  const original = (owner as GlobalOwner)[name] as (...args: readonly unknown[]) => unknown;
   const reject = function (this: unknown, ...args: readonly unknown[]): unknown {
-    if (isCalledByNode()) return Reflect.apply(real, this, args);
+    if (isCalledByNode()) return Reflect.apply(original, this, args);
     throw new UserError(`it called ${called}(); ${instead}`);
   };
   // Block `process.hrtime.bigint` too.
   return {
     ...forbidden,
-    reject: 'bigint' in real ? Object.assign(reject, { bigint: reject }) : reject,
+    reject: 'bigint' in original ? Object.assign(reject, { bigint: reject }) : reject,
   };
 }
 
@@ -149,30 +154,30 @@ export function withoutClockOrRandom<T>(step: () => T): T {
  * Like `withoutClockOrRandom`, but also forbids timers and network requests. Patching those takes longer than most
  * steps.
  */
-export function withoutSideEffects<T>(work: () => T): T {
-  if (patchLevel === 2) return work();
+export function withoutSideEffects<T>(callback: () => T): T {
+  if (patchLevel === 2) return callback();
   const [cheap, expensive] = patchedGlobals();
-  return withPatches(patchLevel === 1 ? expensive : [...cheap, ...expensive], 2, work);
+  return withPatches(patchLevel === 1 ? expensive : [...cheap, ...expensive], 2, callback);
 }
 
-function withPatches<T>(guarded: readonly GlobalPatch[], level: 1 | 2, work: () => T): T {
+function withPatches<T>(activePatches: readonly GlobalPatch[], level: 1 | 2, callback: () => T): T {
   const before = patchLevel;
   const { Date: outerDate } = globalThis;
-  const real = guarded.map(({ owner, name }) => (owner as GlobalOwner)[name]);
+  const original = activePatches.map(({ owner, name }) => (owner as GlobalOwner)[name]);
   patchLevel = level;
   globalThis.Date = ForbiddenDate;
   if (nodeProcess !== undefined && before === 0) {
     realEnv = nodeProcess.env;
     nodeProcess.env = forbiddenEnv;
   }
-  for (const { owner, name, reject } of guarded) (owner as GlobalOwner)[name] = reject;
+  for (const { owner, name, reject } of activePatches) (owner as GlobalOwner)[name] = reject;
   try {
-    return work();
+    return callback();
   } finally {
     patchLevel = before;
     globalThis.Date = outerDate;
     if (nodeProcess !== undefined && before === 0) nodeProcess.env = realEnv as GlobalOwner;
-    for (const [index, { owner, name }] of guarded.entries())
-      (owner as GlobalOwner)[name] = real[index];
+    for (const [index, { owner, name }] of activePatches.entries())
+      (owner as GlobalOwner)[name] = original[index];
   }
 }

@@ -17,42 +17,42 @@ function shouldRepeatCall(call: number): boolean {
  * the same ones. `name` names its result in the message, and `hint` is the suggested fix.
  */
 export function withPurityCheck<A extends readonly unknown[], R>(
-  ask: (...given: A) => R,
+  callback: (...args: A) => R,
   { what, name, hint }: { readonly what: string; readonly name: string; readonly hint: string },
-): (...given: A) => R {
+): (...args: A) => R {
   let calls = 0;
-  const inPlace = (how = ''): UserError =>
-    new UserError(`${what} mutates its arguments${how}, which other states share; ${hint}`);
-  const resultOf = (given: A): R => {
+  const mutationError = (detail = ''): UserError =>
+    new UserError(`${what} mutates its arguments${detail}, which other states share; ${hint}`);
+  const resultOf = (args: A): R => {
     try {
-      return ask(...given);
+      return callback(...args);
     } catch (error) {
-      throw isMutationError(error) ? inPlace() : error;
+      throw isMutationError(error) ? mutationError() : error;
     }
   };
-  return (...given) => {
-    if (!shouldRepeatCall(++calls)) return resultOf(given);
+  return (...args) => {
+    if (!shouldRepeatCall(++calls)) return resultOf(args);
     return withoutSideEffects(() => {
-      const before = given.map(serialize);
-      const answer = resultOf(given);
-      for (const [index, one] of given.entries()) {
+      const before = args.map(serialize);
+      const result = resultOf(args);
+      for (const [index, one] of args.entries()) {
         const changed = describeDifference('it', before[index], serialize(one));
-        if (changed !== undefined) throw inPlace(` (${changed})`);
+        if (changed !== undefined) throw mutationError(` (${changed})`);
       }
-      const first = serialize(answer);
-      const differs = describeDifference(name, first, serialize(ask(...given)));
-      if (differs === undefined) return answer;
+      const first = serialize(result);
+      const difference = describeDifference(name, first, serialize(callback(...args)));
+      if (difference === undefined) return result;
       throw new UserError(
-        `${what} returns different results for the same arguments (${differs}), so it depends on something outside; ${hint}`,
+        `${what} returns different results for the same arguments (${difference}), so it depends on something outside; ${hint}`,
       );
     });
   };
 }
 
 /** The error for a predicate that returns different results for the same state. */
-export function impurePredicateError(what: string, first: boolean): UserError {
+export function impurePredicateError(label: string, first: boolean): UserError {
   return new UserError(
-    `${what} returns ${first} and then ${!first} for the same state, so it depends on something outside; keep history with \`observe\`, or compare two states with \`transition\``,
+    `${label} returns ${first} and then ${!first} for the same state, so it depends on something outside; keep history with \`observe\`, or compare two states with \`transition\``,
   );
 }
 
@@ -62,12 +62,12 @@ export function impurePredicateError(what: string, first: boolean): UserError {
  */
 export function purePredicate<A, B = void>(
   predicate: (first: A, second: B) => boolean,
-  what: string,
+  label: string,
 ): (first: A, second: B) => boolean {
   let calls = 0;
   let repeatFirstCall: (() => void) | undefined;
   const expect = (result: boolean, first: A, second: B): void => {
-    if (predicate(first, second) !== result) throw impurePredicateError(what, result);
+    if (predicate(first, second) !== result) throw impurePredicateError(label, result);
   };
   const callTwice = (first: A, second: B): boolean =>
     withoutSideEffects(() => {

@@ -37,15 +37,15 @@ const stepHistories = new WeakMap<object, Map<string, StepHistory>>();
  * event type, these are steps 1, 2, 4, 8, ... A run of a million steps checks about a hundred.
  */
 export function sampleStep(state: object, type: string): StepHistory | undefined {
-  let ofState = stepHistories.get(state);
-  if (ofState === undefined) {
-    ofState = new Map();
-    stepHistories.set(state, ofState);
+  let byEventType = stepHistories.get(state);
+  if (byEventType === undefined) {
+    byEventType = new Map();
+    stepHistories.set(state, byEventType);
   }
-  let history = ofState.get(type);
+  let history = byEventType.get(type);
   if (history === undefined) {
     history = { count: 0, first: undefined };
-    ofState.set(type, history);
+    byEventType.set(type, history);
   }
   const count = ++history.count;
   return (count & (count - 1)) === 0 ? history : undefined;
@@ -59,11 +59,11 @@ export function computePureStep<T extends Outcome>(
   history: StepHistory,
   from: AnyMachineSnapshot | undefined,
   event: StepInput,
-  take: () => T,
+  compute: () => T,
 ): T {
   return withoutSideEffects(() => {
-    const { outcome, serialized } = computeTwice(from, event, take);
-    if (history.first === undefined) history.first = { take, outcome: serialized };
+    const { outcome, serialized } = computeTwice(from, event, compute);
+    if (history.first === undefined) history.first = { take: compute, outcome: serialized };
     else assertSameOutcome(history.first.outcome, history.first.take());
     return outcome;
   });
@@ -85,24 +85,24 @@ export function testPureGuards(): (evaluate: () => boolean) => boolean {
 }
 
 /** The message for a machine that mutates its context or event. */
-export function mutationMessage(how = ''): string {
-  return `it mutates its context or event${how}, which other states share; return a new value instead: assign({ count: ({ context }) => context.count + 1 })`;
+export function mutationMessage(detail = ''): string {
+  return `it mutates its context or event${detail}, which other states share; return a new value instead: assign({ count: ({ context }) => context.count + 1 })`;
 }
 
 function computeTwice<T extends Outcome>(
   from: AnyMachineSnapshot | undefined,
   event: StepInput,
-  take: () => T,
+  compute: () => T,
 ): { readonly outcome: T; readonly serialized: SerializedOutcome } {
   const context: unknown = from?.context;
   const [contextBefore, eventBefore] = [serialize(context), serialize(event)];
-  const first = take();
+  const first = compute();
   const changed =
     describeDifference('context', contextBefore, serialize(context)) ??
     describeDifference('event', eventBefore, serialize(event));
   if (changed !== undefined) throw new UserError(mutationMessage(` (${changed})`));
   const serialized = serializeOutcome(first);
-  assertSameOutcome(serialized, take());
+  assertSameOutcome(serialized, compute());
   // Do this last, because it calls the guards again, and an impure guard may count its calls.
   rejectTruthyGuards(from ?? first.state.snapshot, event);
   return { outcome: first, serialized };
@@ -113,17 +113,17 @@ function serializeOutcome(outcome: Outcome): SerializedOutcome {
 }
 
 /** Throws if a repeated step has a different outcome. */
-function assertSameOutcome(outcome: SerializedOutcome, again: Outcome): void {
-  for (const [index, [name, value]] of partsOf(again).entries()) {
-    const differs = describeDifference(name, outcome[index], serialize(value));
-    if (differs !== undefined) throw impureStepError(differs);
+function assertSameOutcome(outcome: SerializedOutcome, repeated: Outcome): void {
+  for (const [index, [name, value]] of partsOf(repeated).entries()) {
+    const difference = describeDifference(name, outcome[index], serialize(value));
+    if (difference !== undefined) throw impureStepError(difference);
   }
 }
 
 /** The error for a step that has a different result when it is repeated. */
-export function impureStepError(differs: string): UserError {
+export function impureStepError(difference: string): UserError {
   return new UserError(
-    `the same step gives two results (${differs}), so it depends on something outside the machine; keep a counter in the context, and make an idempotency key from the input, or from the name of the process and such a counter`,
+    `the same step gives two results (${difference}), so it depends on something outside the machine; keep a counter in the context, and make an idempotency key from the input, or from the name of the process and such a counter`,
   );
 }
 

@@ -38,8 +38,8 @@ export function taggedStates(
   let found = taggedStateCache.get(machine);
   if (found === undefined) {
     const tags = new Map<string, (readonly string[])[]>();
-    const visit = ({ path, states, tags: own }: AnyStateNode): void => {
-      for (const tag of own) tags.set(tag, [...(tags.get(tag) ?? []), path]);
+    const visit = ({ path, states, tags: stateTags }: AnyStateNode): void => {
+      for (const tag of stateTags) tags.set(tag, [...(tags.get(tag) ?? []), path]);
       for (const child of Object.values(states)) visit(child);
     };
     visit(machine.root as AnyStateNode);
@@ -63,13 +63,13 @@ export function shareStates(machines: readonly AnyStateMachine[]): void {
 }
 
 function shareNames(
-  known: WeakMap<AnyStateMachine, Set<string>>,
+  namesByMachine: WeakMap<AnyStateMachine, Set<string>>,
   machines: readonly AnyStateMachine[],
   namesOf: (machine: AnyStateMachine) => Iterable<string>,
 ): void {
   const names = new Set(machines.flatMap((machine) => [...namesOf(machine)]));
   for (const machine of machines)
-    known.set(machine, new Set([...(known.get(machine) ?? []), ...names]));
+    namesByMachine.set(machine, new Set([...(namesByMachine.get(machine) ?? []), ...names]));
 }
 
 /**
@@ -80,21 +80,22 @@ export const optionalStates = new Set<string>();
 
 /** Throws a {@link UserError} for a state that no machine of the system has: the test would always be false. */
 export function validateStatePath(machine: AnyStateMachine, path: string, address: string): void {
-  const known = knownStates.get(machine);
-  if (known === undefined || known.has(path) || optionalStates.has(path)) return;
-  const own = [...statePaths(machine)];
-  const inner = own.find((one) => one.endsWith(`.${path}`));
-  const meant = inner ?? closestName(String(path), own);
+  const validNames = knownStates.get(machine);
+  if (validNames === undefined || validNames.has(path) || optionalStates.has(path)) return;
+  const paths = [...statePaths(machine)];
+  const inner = paths.find((one) => one.endsWith(`.${path}`));
+  const closest = inner ?? closestName(String(path), paths);
   throw new UserError(
-    `a predicate tests whether ${address} is in ${JSON.stringify(path)}, which is not a state of machine "${machine.id}"${meant === undefined ? `; its states are ${own.join(', ')}` : `; did you mean "${meant}"?`}`,
+    `a predicate tests whether ${address} is in ${JSON.stringify(path)}, which is not a state of machine "${machine.id}"${closest === undefined ? `; its states are ${paths.join(', ')}` : `; did you mean "${closest}"?`}`,
   );
 }
 
 /** Like {@link validateStatePath}, for a tag that no state of the system has. */
 export function validateTag(machine: AnyStateMachine, tag: string, address: string): void {
-  const known = knownTags.get(machine);
-  if (known === undefined || known.has(tag)) return;
-  const hint = known.size === 0 ? '; no state has a tag' : suggestion(String(tag), [...known]);
+  const validNames = knownTags.get(machine);
+  if (validNames === undefined || validNames.has(tag)) return;
+  const hint =
+    validNames.size === 0 ? '; no state has a tag' : suggestion(String(tag), [...validNames]);
   throw new UserError(
     `a predicate tests whether ${address} has the tag ${JSON.stringify(tag)}, which no state has${hint}`,
   );

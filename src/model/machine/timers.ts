@@ -37,8 +37,8 @@ export function addTimer(
   const name = raisedAs ?? eventName(event);
   let id = name;
   if (timers.some((timer) => timer.id === name)) {
-    const taken = new Set(timers.map((timer) => timer.id));
-    for (let next = 2; taken.has(id); next++) id = `${name}#${next}`;
+    const usedIds = new Set(timers.map((timer) => timer.id));
+    for (let next = 2; usedIds.has(id); next++) id = `${name}#${next}`;
   }
   const timer: Timer =
     raisedAs === undefined

@@ -87,8 +87,8 @@ export class TransitionTable {
   }
 
   configurationOf(snapshot: AnyMachineSnapshot): Configuration {
-    const own = Snapshot.configurationOf(snapshot);
-    if (own?.table === this) return own;
+    const attached = Snapshot.configurationOf(snapshot);
+    if (attached?.table === this) return attached;
     const paths = (nodes: readonly AnyStateNode[]) => nodes.map(({ path }) => path);
     const history = Object.entries(snapshot.historyValue as Record<string, AnyStateNode[]>);
     // The order of entry is part of a configuration: see active-states.ts.
@@ -193,11 +193,13 @@ export class Configuration {
   }
 
   #eventless(): readonly (readonly Candidate[])[] {
-    const upwards = (node: AnyStateNode | undefined): readonly AnyTransitionDefinition[] =>
-      node === undefined ? [] : [...(node.always ?? []), ...upwards(node.parent)];
+    const inheritedTransitions = (
+      node: AnyStateNode | undefined,
+    ): readonly AnyTransitionDefinition[] =>
+      node === undefined ? [] : [...(node.always ?? []), ...inheritedTransitions(node.parent)];
     return (this.template._nodes as readonly AnyStateNode[])
       .filter(({ type }) => type === 'atomic' || type === 'final')
-      .map((leaf) => upwards(leaf).map((one) => this.#candidate(one)))
+      .map((leaf) => inheritedTransitions(leaf).map((one) => this.#candidate(one)))
       .filter((candidates) => candidates.length > 0);
   }
 

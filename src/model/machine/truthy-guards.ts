@@ -23,15 +23,17 @@ export function rejectTruthyGuards(snapshot: AnyMachineSnapshot, event: object):
   // Include every `always` transition, since a transient state never appears in a snapshot.
   for (const { guard } of [...candidates, ...eventlessTransitions(machine.root as AnyStateNode)]) {
     const { type: name = guard, params } = (guard ?? {}) as { type?: unknown; params?: unknown };
-    const own = typeof guard === 'function' ? guard : guards[String(name)];
-    if (typeof own !== 'function' || 'check' in own) continue;
-    const answer = evaluateGuard(own as Guard, { context, event }, params);
-    const who = typeof name === 'string' ? `the guard "${name}"` : 'a guard';
-    if (isPromise(answer))
-      throw new UserError(`${who} returns a promise, which is always truthy; ${useServiceHint}`);
-    if (typeof answer === 'function' || Array.isArray(answer))
+    const implementation = typeof guard === 'function' ? guard : guards[String(name)];
+    if (typeof implementation !== 'function' || 'check' in implementation) continue;
+    const result = evaluateGuard(implementation as Guard, { context, event }, params);
+    const subject = typeof name === 'string' ? `the guard "${name}"` : 'a guard';
+    if (isPromise(result))
       throw new UserError(
-        `${who} returns ${formatValue(answer)}, which is always truthy; it must return true or false`,
+        `${subject} returns a promise, which is always truthy; ${useServiceHint}`,
+      );
+    if (typeof result === 'function' || Array.isArray(result))
+      throw new UserError(
+        `${subject} returns ${formatValue(result)}, which is always truthy; it must return true or false`,
       );
   }
 }

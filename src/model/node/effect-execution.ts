@@ -21,19 +21,19 @@ export function executeEffect(
           throw new UserError(
             `${process} sends ${effect.message.type} to ${JSON.stringify(address)}, which is not an address; an address is the name of a process`,
           );
-        const place = draft.definition.locate(address, process);
-        if (place.node === draft.definition.index) {
-          sendLocal(draft, process, place.address, effect.message);
+        const resolved = draft.definition.locate(address, process);
+        if (resolved.node === draft.definition.index) {
+          sendLocal(draft, process, resolved.address, effect.message);
           continue;
         }
         if (draft.points === crashAfter) return true;
         draft.points++;
         const envelope = {
           from: process,
-          to: place.address,
+          to: resolved.address,
           message: effect.message,
           source: draft.definition.index,
-          target: place.node,
+          target: resolved.node,
         };
         draft.executed.push({ type: 'send', envelope });
       }

@@ -32,11 +32,11 @@ export interface NodeDefinition {
   /** The declared processes that subscribe to marks of this node. Default: none. */
   readonly hearers?: readonly ProcessDefinition[];
   /** Resolves the address given to `send` by a process of this node. Throws a UserError if there is none. */
-  readonly locate: (to: Address, sender: Address) => Place;
+  readonly locate: (to: Address, sender: Address) => ResolvedAddress;
 }
 
 /** A resolved address: the node's index and the full address. */
-export interface Place {
+export interface ResolvedAddress {
   readonly node: number;
   readonly address: Address;
 }

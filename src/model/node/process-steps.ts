@@ -17,21 +17,22 @@ export function handleEvent(draft: NodeDraft, address: Address, event: EventObje
   const running = findProcess(draft, address);
   if (running === undefined) return;
   const { stepper, process } = definitionOf(draft.definition, address);
-  const timed = withClock(draft, process, event);
-  applyStep(draft, running, timed, stepper.step(running.state, timed));
+  const timedEvent = withClock(draft, process, event);
+  applyStep(draft, running, timedEvent, stepper.step(running.state, timedEvent));
 }
 
-/** Fires an armed timer. `waited` is the time since it was armed, in ms. */
+/** Fires an armed timer. `waitedMs` is the time since it was armed, in ms. */
 export function fireTimer(
   draft: NodeDraft,
   address: Address,
   timer: Timer,
-  waited: number | undefined,
+  waitedMs: number | undefined,
 ): void {
   const running = findProcess(draft, address);
   if (running === undefined) throw new Error(`invariant broken: ${address} is not running`);
   const { stepper, process } = definitionOf(draft.definition, address);
-  const copy = process.clock === true ? mergeFields(timer.event, { waited }) : { ...timer.event };
+  const copy =
+    process.clock === true ? mergeFields(timer.event, { waited: waitedMs }) : { ...timer.event };
   const event = withClock(draft, process, copy);
   applyStep(draft, running, event, stepper.fire(running.state, timer, event));
 }
@@ -42,8 +43,8 @@ function withClock(draft: NodeDraft, process: Process, event: EventObject): Even
     throw new UserError(
       `machine "${process.machine.id}" reads its node's clock, which exists only in a run and under timed timing; run it, or check it with timed timing`,
     );
-  const timed: EventObject & { readonly now: number } = mergeFields(event, { now: draft.now });
-  return timed;
+  const timedEvent: EventObject & { readonly now: number } = mergeFields(event, { now: draft.now });
+  return timedEvent;
 }
 
 export function startProcess(

@@ -100,13 +100,13 @@ const plainDiskViews = new WeakMap<Disk, LogView>();
  * The shared entries behind a disk's log. For a disk that was created as a plain object, they are copied from its log.
  */
 function logViewOf(disk: Disk): LogView {
-  let known = DiskBacking.viewOf(disk) ?? plainDiskViews.get(disk);
-  if (known === undefined) {
+  let view = DiskBacking.viewOf(disk) ?? plainDiskViews.get(disk);
+  if (view === undefined) {
     const entries = [...disk.log];
-    known = { shared: { entries, written: new Map(), indexed: 0 }, length: entries.length };
-    plainDiskViews.set(disk, known);
+    view = { shared: { entries, written: new Map(), indexed: 0 }, length: entries.length };
+    plainDiskViews.set(disk, view);
   }
-  return known;
+  return view;
 }
 
 /** Creates a disk that is backed by shared entries. Its `log` array is built on first use. */
@@ -137,17 +137,17 @@ export function appendEntry(disk: Disk, entry: LogEntry): Disk {
   // Another disk has already appended an entry here, so this one needs a copy.
   const entries = shared.entries.slice(0, length);
   entries.push(entry);
-  const own: SharedEntries = { entries, written: new Map(), indexed: 0 };
-  return diskFromView({ shared: own, length: length + 1 }, durable, writes);
+  const copied: SharedEntries = { entries, written: new Map(), indexed: 0 };
+  return diskFromView({ shared: copied, length: length + 1 }, durable, writes);
 }
 
-/** Starts a forced write (fsync) of the whole log. `named` holds its completion and failure events. */
+/** Starts a forced write (fsync) of the whole log. `resultEvents` holds its completion and failure events. */
 export function beginForcedWrite(
   disk: Disk,
   process: Address,
-  named: Pick<Write, 'completion' | 'failure'> = {},
+  resultEvents: Pick<Write, 'completion' | 'failure'> = {},
 ): Disk {
-  const { completion, failure } = named;
+  const { completion, failure } = resultEvents;
   const view = logViewOf(disk);
   const write: PendingWrite =
     completion === undefined && failure === undefined
@@ -195,8 +195,8 @@ export function oldestWrite({ writes }: Disk): PendingWrite {
 
 /** The disk after a restart: the durable entries, plus the first `tail` unforced ones. */
 export function diskAfterRestart(disk: Disk, tail: number): Disk {
-  const kept = disk.durable + tail;
-  return advanceDurable(disk, { shared: logViewOf(disk).shared, length: kept }, kept, []);
+  const keptCount = disk.durable + tail;
+  return advanceDurable(disk, { shared: logViewOf(disk).shared, length: keptCount }, keptCount, []);
 }
 
 /** The number of entries that a crash can lose. */
@@ -211,10 +211,10 @@ export function recordsOf(
   upTo: number = logViewOf(disk).length,
 ): readonly unknown[] {
   const { shared, length } = logViewOf(disk);
-  const written = entriesOfProcess(shared, process);
-  if (written === undefined) return [];
-  const { places, records, lists } = written;
-  const end = partitionPoint(places, (place) => place < Math.min(upTo, length));
+  const processEntries = entriesOfProcess(shared, process);
+  if (processEntries === undefined) return [];
+  const { places, records, lists } = processEntries;
+  const end = partitionPoint(places, (position) => position < Math.min(upTo, length));
   const last = lists.findLast((index) => index < end);
   if (last === undefined) return records.slice(0, end);
   return [...(records[last] as readonly unknown[]), ...records.slice(last + 1, end)];
@@ -227,25 +227,28 @@ export function tailRecords(
   durableCount: number,
 ): readonly unknown[] {
   const { shared, length } = logViewOf(disk);
-  const written = entriesOfProcess(shared, process);
-  if (written === undefined) return [];
-  if (written.lists.length > 0) return recordsOf(disk, process).slice(durableCount);
-  const end = partitionPoint(written.places, (place) => place < length);
-  return written.records.slice(durableCount, end);
+  const processEntries = entriesOfProcess(shared, process);
+  if (processEntries === undefined) return [];
+  if (processEntries.lists.length > 0) return recordsOf(disk, process).slice(durableCount);
+  const end = partitionPoint(processEntries.places, (position) => position < length);
+  return processEntries.records.slice(durableCount, end);
 }
 
 function entriesOfProcess(shared: SharedEntries, process: Address): ProcessEntries | undefined {
   const { entries, written } = shared;
   for (; shared.indexed < entries.length; shared.indexed++) {
     const entry = entries[shared.indexed] as LogEntry;
-    const own = written.get(entry.process) ?? newProcessEntries();
-    written.set(entry.process, own);
-    own.places.push(shared.indexed);
-    if (entry.kind === 'record') own.records.push(copyIfAliased(entry.record, own.objects));
+    const processEntries = written.get(entry.process) ?? newProcessEntries();
+    written.set(entry.process, processEntries);
+    processEntries.places.push(shared.indexed);
+    if (entry.kind === 'record')
+      processEntries.records.push(copyIfAliased(entry.record, processEntries.objects));
     else {
-      own.objects.clear();
-      own.lists.push(own.records.length);
-      own.records.push(entry.records.map((record) => copyIfAliased(record, own.objects)));
+      processEntries.objects.clear();
+      processEntries.lists.push(processEntries.records.length);
+      processEntries.records.push(
+        entry.records.map((record) => copyIfAliased(record, processEntries.objects)),
+      );
     }
   }
   return written.get(process);
@@ -266,8 +269,8 @@ function advanceDurable(
   writes: Disk['writes'],
 ): Disk {
   const { entries } = view.shared;
-  for (let place = before.durable; place < durable; place++)
-    if (entries[place]?.kind === 'replace')
+  for (let position = before.durable; position < durable; position++)
+    if (entries[position]?.kind === 'replace')
       return applyCompactions({ log: entries.slice(0, view.length), durable, writes });
   return diskFromView(view, durable, writes);
 }
@@ -281,8 +284,8 @@ function applyCompactions(disk: Disk): Disk {
   if (replacement?.kind !== 'replace') return disk;
   const { process, records } = replacement;
   const before = disk.log.slice(0, last).filter((entry) => entry.process !== process);
-  const instead = records.map((record): LogEntry => ({ kind: 'record', process, record }));
-  const log = [...before, ...instead, ...disk.log.slice(last + 1)];
+  const replacements = records.map((record): LogEntry => ({ kind: 'record', process, record }));
+  const log = [...before, ...replacements, ...disk.log.slice(last + 1)];
   const shift = log.length - disk.log.length;
   return applyCompactions({
     log,

@@ -35,23 +35,27 @@ export function nodeEvents(source: {
   const clocks = new Map<NodeId, VectorClock>();
   const messages = messagesInFlight();
   const events: NodeEvent[] = [];
-  const happen = (node: NodeId, index: number | undefined, effects: readonly Executed[]): void => {
-    const own = clocks.get(node) ?? {};
-    const clock = { ...own, [node]: (own[node] ?? 0) + 1 };
+  const recordEvent = (
+    node: NodeId,
+    index: number | undefined,
+    effects: readonly Executed[],
+  ): void => {
+    const nodeClock = clocks.get(node) ?? {};
+    const clock = { ...nodeClock, [node]: (nodeClock[node] ?? 0) + 1 };
     clocks.set(node, clock);
     for (const effect of effects) if (effect.type === 'send') messages.sent(effect.envelope, clock);
     events.push({ node, index, effects, clock });
   };
-  for (const [node, effects] of effectsByNode(source.start)) happen(node, undefined, effects);
+  for (const [node, effects] of effectsByNode(source.start)) recordEvent(node, undefined, effects);
   for (const [index, { decision, effects }] of source.trace.entries()) {
     if (decision.type === 'drop') messages.taken(decision);
     const node = nodeOfDecision(decision);
     if (node === undefined) continue;
     if (decision.type === 'deliver') {
-      const learnt = messages.taken(decision, decision.duplicate);
-      clocks.set(node, mergeClocks(clocks.get(node) ?? {}, learnt));
+      const senderClock = messages.taken(decision, decision.duplicate);
+      clocks.set(node, mergeClocks(clocks.get(node) ?? {}, senderClock));
     }
-    happen(node, index, effects);
+    recordEvent(node, index, effects);
   }
   return events;
 }
@@ -80,9 +84,10 @@ function nodeOfDecision(decision: Decision): NodeId | undefined {
 }
 
 function mergeClocks(one: VectorClock, other: VectorClock): VectorClock {
-  const both: Record<NodeId, number> = { ...one };
-  for (const [node, count] of Object.entries(other)) both[node] = Math.max(both[node] ?? 0, count);
-  return both;
+  const merged: Record<NodeId, number> = { ...one };
+  for (const [node, count] of Object.entries(other))
+    merged[node] = Math.max(merged[node] ?? 0, count);
+  return merged;
 }
 
 function effectsByNode(start: readonly Executed[]): ReadonlyMap<NodeId, readonly Executed[]> {
@@ -111,11 +116,11 @@ function messagesInFlight() {
       const key = keyOf(envelope);
       waiting.set(key, [...(waiting.get(key) ?? []), clock]);
     },
-    taken(envelope: Envelope, isCopied = false): VectorClock {
+    taken(envelope: Envelope, isDuplicate = false): VectorClock {
       const key = keyOf(envelope);
       const [oldest, ...others] = waiting.get(key) ?? [];
       if (oldest === undefined) return last.get(key) ?? {};
-      if (!isCopied) waiting.set(key, others);
+      if (!isDuplicate) waiting.set(key, others);
       last.set(key, oldest);
       return oldest;
     },

@@ -17,8 +17,8 @@ import type { Choose } from './decision.ts';
 const maxConsecutiveChoices = 100;
 
 /** Throws if too many immediate choices follow each other, since such a chain could make a step endless. */
-export function validateChoiceCount(inARow: number, { process, event }: Choose): void {
-  if (inARow > maxConsecutiveChoices)
+export function validateChoiceCount(consecutiveCount: number, { process, event }: Choose): void {
+  if (consecutiveCount > maxConsecutiveChoices)
     throw new UserError(
       `${process} takes more than ${maxConsecutiveChoices} immediate choices in a row (last: ${event.type}); an immediate choice must lead to a state without one`,
     );
@@ -89,9 +89,9 @@ function immediateChoicesOf(
   definition: NodeDefinition,
   running: RunningProcess,
 ): readonly Choose[] {
-  const open = enabledChoices(definition, running);
-  if (open.length === 0) return noChoices;
-  return open
+  const enabled = enabledChoices(definition, running);
+  if (enabled.length === 0) return noChoices;
+  return enabled
     .filter(isImmediate)
     .map(({ event }): Choose => ({ type: 'choose', process: running.address, event }));
 }

@@ -16,18 +16,18 @@ export interface PathStep {
 /** Whether a property's `claimedUnder` conditions apply to the path, which was taken under that timing. */
 export function applicableClaims(
   instance: Instance,
-  walked: readonly PathStep[],
+  path: readonly PathStep[],
   timing: Timing,
-): (claimed: Property['claimedUnder']) => boolean {
+): (conditions: Property['claimedUnder']) => boolean {
   let wasSynchronous: boolean | undefined;
-  const faultless = walked.every(({ entry }) => entry === undefined || !isFault(entry.decision));
-  return (claimed) => {
-    if (claimed?.faults === 'none' && !faultless) return false;
-    if (claimed?.timing === undefined) return true;
-    if (claimed.timing !== timing) return false;
-    if (claimed.timing === 'asynchronous') return true;
-    wasSynchronous ??= walked.every((one, index) =>
-      isSynchronousStep(instance, walked[index - 1], one),
+  const isFaultFree = path.every(({ entry }) => entry === undefined || !isFault(entry.decision));
+  return (conditions) => {
+    if (conditions?.faults === 'none' && !isFaultFree) return false;
+    if (conditions?.timing === undefined) return true;
+    if (conditions.timing !== timing) return false;
+    if (conditions.timing === 'asynchronous') return true;
+    wasSynchronous ??= path.every((one, index) =>
+      isSynchronousStep(instance, path[index - 1], one),
     );
     return wasSynchronous;
   };
@@ -61,9 +61,9 @@ const dueTimerCache = new WeakMap<State, ReadonlySet<string>>();
 function dueTimers(instance: Instance, state: State): ReadonlySet<string> {
   let timers = dueTimerCache.get(state);
   if (timers === undefined) {
-    const question = { scope: faultFreeScope, timing: 'synchronous' } as const;
+    const limits = { scope: faultFreeScope, timing: 'synchronous' } as const;
     timers = new Set(
-      enabledDecisions(instance, state, question).flatMap((decision) =>
+      enabledDecisions(instance, state, limits).flatMap((decision) =>
         decision.type === 'fire' ? [`${decision.process} ${decision.timer}`] : [],
       ),
     );

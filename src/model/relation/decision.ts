@@ -155,8 +155,8 @@ export function describeDecision(decision: Decision): string {
     case 'drop': {
       const { from, to, message, cause, position = 0 } = decision;
       const notes = [cause, position === 0 ? undefined : `place ${position + 1} of the queue`];
-      const known = notes.filter((note) => note !== undefined);
-      return `drop ${from} -> ${to} ${describeMessage(message)}${known.length === 0 ? '' : ` (${known.join(', ')})`}`;
+      const presentNotes = notes.filter((note) => note !== undefined);
+      return `drop ${from} -> ${to} ${describeMessage(message)}${presentNotes.length === 0 ? '' : ` (${presentNotes.join(', ')})`}`;
     }
     case 'fire':
       return `fire ${decision.process} ${decision.timer}${crash}`;

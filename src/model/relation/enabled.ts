@@ -45,14 +45,14 @@ export function localDecisions(
   definition: NodeDefinition,
   node: NodeState,
 ): LocalDecisions {
-  const ready = node.up && !isNodeBlocked(node);
+  const isReady = node.up && !isNodeBlocked(node);
   const steps: (Durable | Choose)[] = [];
   const operations: Invoke[] = [];
   const expirations: Expiration[] = [];
   const restarts: Restart[] = [];
   const isWriting = node.disk.writes.length > 0;
   if (isWriting) steps.push({ type: 'durable', node: definition.id });
-  if (ready) {
+  if (isReady) {
     for (const running of node.running) {
       const process = running.address;
       for (const { event } of enabledChoices(definition, running))
@@ -74,7 +74,7 @@ export function localDecisions(
     for (let tail = 0; tail <= tailLength(node.disk); tail++)
       restarts.push({ type: 'restart', node: definition.id, tail });
   return {
-    ready,
+    ready: isReady,
     steps,
     lostForces: isWriting ? [{ type: 'loseForce', node: definition.id }] : [],
     failedWrites: isWriting ? [{ type: 'failWrite', node: definition.id }] : [],
@@ -106,9 +106,9 @@ function suspectsOf(
 export function enabledDecisions(
   instance: Instance,
   state: State,
-  question: DecisionLimits,
+  limits: DecisionLimits,
 ): readonly Decision[] {
-  const { scope, timing } = question;
+  const { scope, timing } = limits;
   const immediate = openImmediateChoices(instance, state);
   if (immediate.length > 0) return immediate;
   const locals = instance.nodes.map((definition) =>
@@ -178,8 +178,8 @@ function losses(instance: Instance, state: State, scope: FullScope): Decision[] 
           : 'loss';
       if (cause === 'loss' && !(scope.loss && mayBeLost(network, envelope))) continue;
       const { from, to, message } = envelope;
-      const place = position === undefined ? {} : { position };
-      decisions.push({ type: 'drop', from, to, message, cause, ...place });
+      const positionField = position === undefined ? {} : { position };
+      decisions.push({ type: 'drop', from, to, message, cause, ...positionField });
     }
   return decisions;
 }

@@ -25,7 +25,7 @@ export function idleReason(
       ? undefined
       : `${envelope.to} has no transition for it now, so it waits`;
   const { node, effects } = run();
-  const acts = effects.some(
+  const hasEffect = effects.some(
     (effect) =>
       effect.type === 'send' ||
       // Restarting a timer counts as an effect: the state is unchanged, but the timer fires later.
@@ -33,7 +33,7 @@ export function idleReason(
       (effect.type === 'mark' &&
         (observer !== undefined || (hasHistory && isHistoryMark(effect.name)))),
   );
-  if (acts || (node !== before && hasChanged(before, node))) return undefined;
+  if (hasEffect || (node !== before && hasChanged(before, node))) return undefined;
   return `it would change nothing at ${envelope.to}, so it waits`;
 }
 

@@ -83,13 +83,18 @@ export function nodeStep(
       return runNode(definition, before, { kind: 'event', process, event, now }, crashAfter);
     }
     case 'fire': {
-      const { process, waitedMs: waited } = decision;
+      const { process, waitedMs } = decision;
       const timer = requireArmedTimer(
         requireRunning(before, process, decision),
         decision.timer,
         decision,
       );
-      return runNode(definition, before, { kind: 'fire', process, timer, now, waited }, crashAfter);
+      return runNode(
+        definition,
+        before,
+        { kind: 'fire', process, timer, now, waited: waitedMs },
+        crashAfter,
+      );
     }
     case 'invoke':
       return invoke(definition, before, decision);
@@ -144,11 +149,11 @@ function invoke(
 ): NodeRun {
   const { process, operation, now, crashAfter } = decision;
   const position = definition.processes.findIndex(({ address }) => address === process);
-  const counted = operationCountAfter(definition, node, position, decision);
+  const operationCount = operationCountAfter(definition, node, position, decision);
   const { state } = requireRunning(node, process, decision);
   if (definition.processes[position]?.stepper.handles(state, operation) !== true)
     return rejectDecision(decision, `${process} has no transition for it now`);
-  const operations = withElement(node.operations, position, counted);
+  const operations = withElement(node.operations, position, operationCount);
   const invoking = nodeState(
     node.up,
     node.running,
@@ -170,19 +175,19 @@ function operationCountAfter(
   decision: Extract<ActingDecision, { readonly type: 'invoke' }>,
 ): number {
   const { process, operation } = decision;
-  const done = node.operations[position] ?? 0;
+  const startedCount = node.operations[position] ?? 0;
   const demand = definition.processes[position]?.demand;
   if (demand !== undefined) {
-    const how = matchOperation(demand, process, done, operation);
-    if (how === undefined)
+    const match = matchOperation(demand, process, startedCount, operation);
+    if (match === undefined)
       return rejectDecision(decision, `the workload has no such operation for ${process} now`);
-    return how === 'new' && demand.counts ? done + 1 : done;
+    return match === 'new' && demand.counts ? startedCount + 1 : startedCount;
   }
   const next = position < 0 ? undefined : nextOperation(definition, node, position);
   if (next === undefined) return rejectDecision(decision, `${process} has no operation left`);
   if (next !== operation && canonical(next) !== canonical(operation))
     return rejectDecision(decision, `the next operation is ${next.type}`);
-  return done + 1;
+  return startedCount + 1;
 }
 
 function requireRunning(node: NodeState, address: Address, decision: Decision): RunningProcess {
@@ -192,10 +197,10 @@ function requireRunning(node: NodeState, address: Address, decision: Decision): 
 function requireArmedTimer(running: RunningProcess, id: string, decision: Decision): Timer {
   const timer = findTimer(running.state.timers, id);
   if (timer !== undefined) return timer;
-  const known = running.state.timers.map((candidate) => candidate.id);
+  const armedIds = running.state.timers.map((candidate) => candidate.id);
   return rejectDecision(
     decision,
-    `${running.address} has not armed it (armed: ${known.join(', ') || 'none'})`,
+    `${running.address} has not armed it (armed: ${armedIds.join(', ') || 'none'})`,
   );
 }
 

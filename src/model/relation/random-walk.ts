@@ -55,7 +55,7 @@ export class RandomWalk {
   /** The local decisions of each node, with the state that they were computed for. */
   readonly #locals: { readonly node: NodeState; readonly decisions: LocalDecisions }[] = [];
   /** The node that took the last step, if it wrote a record or completed a write in it. */
-  #wrote: number | undefined;
+  #lastWriter: number | undefined;
   /** The node to crash in the next step, as a targeted fault after its last step. */
   #target: number | undefined;
   /** The node whose disk is stalled, and the step at which the stall ends. */
@@ -87,7 +87,7 @@ export class RandomWalk {
     for (let next: Decision | undefined = first; next !== undefined; ) {
       if (next.type === 'choose') validateChoiceCount(decisions.length, next);
       decisions.push(next);
-      decisions[decisions.length - 1] = this.#take(next, effects);
+      decisions[decisions.length - 1] = this.#applyDecision(next, effects);
       const choices = openImmediateChoices(this.#instance, this.#state);
       next = pickWeighted(
         choices.map((choice) => this.#weighted(choice)),
@@ -95,7 +95,7 @@ export class RandomWalk {
       )?.decision;
     }
     const node = this.#nodeOf(first);
-    this.#wrote = effects.some(isDiskEffect) ? node : undefined;
+    this.#lastWriter = effects.some(isDiskEffect) ? node : undefined;
     this.#steps++;
     this.#network.advance();
     if (node !== undefined) this.#react(node, effects);
@@ -140,17 +140,17 @@ export class RandomWalk {
   }
 
   /** Applies the decision, or sometimes only its first effects and then a crash. */
-  #take(decision: Decision, effects: Executed[]): Decision {
-    let taken = decision;
+  #applyDecision(decision: Decision, effects: Executed[]): Decision {
+    let applied = decision;
     let step = apply(this.#instance, this.#state, decision, this.#options);
-    const mayBreak = isActing(decision) && step.points > 0;
-    if (mayBreak && this.#crashes(this.#nodeOf(decision) as number, step.points)) {
-      taken = { ...decision, crashAfter: integerBetween(0, step.points - 1, this.#random) };
-      step = apply(this.#instance, this.#state, taken, this.#options);
+    const mayCrashWithin = isActing(decision) && step.points > 0;
+    if (mayCrashWithin && this.#crashes(this.#nodeOf(decision) as number, step.points)) {
+      applied = { ...decision, crashAfter: integerBetween(0, step.points - 1, this.#random) };
+      step = apply(this.#instance, this.#state, applied, this.#options);
     }
     this.#state = step.state;
     effects.push(...step.effects);
-    return taken;
+    return applied;
   }
 
   #mayCrash(node: number): boolean {
@@ -185,7 +185,7 @@ export class RandomWalk {
         return { type: 'loseForce', node };
       if (isWriting && faults.failedWrites < scope.failedWrites && isHit())
         return { type: 'failWrite', node };
-      const factor = isWriting || this.#wrote === index ? crashDuringWriteFactor : 1;
+      const factor = isWriting || this.#lastWriter === index ? crashDuringWriteFactor : 1;
       if ((index === target && this.#mayCrash(index)) || this.#crashes(index, factor / 2))
         return { type: 'crash', node };
     }
@@ -211,8 +211,8 @@ export class RandomWalk {
       if (timing !== 'asynchronous') continue;
       for (const { decision } of expirations) waiting.push(decision);
       if (mayRestart && restarts.length > 0) {
-        const kept = pick([0, this.#random()], this.#random);
-        const tail = Math.round(kept * tailLength(nodeAt(this.#state, node.index).disk));
+        const keptFraction = pick([0, this.#random()], this.#random);
+        const tail = Math.round(keptFraction * tailLength(nodeAt(this.#state, node.index).disk));
         waiting.push(restarts[tail] as Decision);
       }
     }
@@ -311,8 +311,8 @@ export class RandomWalk {
 
   #localsOf(definition: NodeDefinition): LocalDecisions {
     const node = nodeAt(this.#state, definition.index);
-    const known = this.#locals[definition.index];
-    if (known?.node === node) return known.decisions;
+    const cached = this.#locals[definition.index];
+    if (cached?.node === node) return cached.decisions;
     const decisions = localDecisions(this.#instance, definition, node);
     this.#locals[definition.index] = { node, decisions };
     return decisions;

@@ -82,14 +82,16 @@ export function initialState(instance: Instance, options: StartOptions = {}): St
   const effects: Executed[] = [];
   let points = 0;
   for (const definition of instance.nodes) {
-    const own = definition.processes.filter(({ address }) => inputs.get(address) !== undefined);
-    const given = own.map(({ address }) => [address, inputs.get(address)]);
+    const withInputs = definition.processes.filter(
+      ({ address }) => inputs.get(address) !== undefined,
+    );
+    const inputEntries = withInputs.map(({ address }) => [address, inputs.get(address)]);
     const operations = Array.from(definition.processes, () => 0);
-    const ownInputs = given.length === 0 ? undefined : Object.fromEntries(given);
-    const fresh = nodeState(false, [], operations, emptyDisk, undefined, ownInputs);
+    const nodeInputs = inputEntries.length === 0 ? undefined : Object.fromEntries(inputEntries);
+    const fresh = nodeState(false, [], operations, emptyDisk, undefined, nodeInputs);
     const started = runNode(definition, fresh, { kind: 'start', now }, undefined);
-    const { inputs: _, ...forgetful } = started.node;
-    nodes.push(restarts === 0 ? forgetful : started.node);
+    const { inputs: _, ...withoutInputs } = started.node;
+    nodes.push(restarts === 0 ? withoutInputs : started.node);
     effects.push(...started.effects);
     points += started.points;
   }
@@ -122,8 +124,10 @@ export function apply(
       const { source, target } = envelope;
       if (isCut(state, source, target))
         return rejectDecision(decision, `the link to ${decision.to} is cut`);
-      const stays = keepsDelivered(network) || decision.duplicate === true;
-      const flight = stays ? state.flight : removeFromFlight(state.flight, network, envelope);
+      const staysInFlight = keepsDelivered(network) || decision.duplicate === true;
+      const flight = staysInFlight
+        ? state.flight
+        : removeFromFlight(state.flight, network, envelope);
       const before =
         network.order === 'duplicating' ? mergeFields(state, { delivered: envelope }) : state;
       return applyNodeStep(instance, before, target, decision, options, flight);
@@ -172,14 +176,14 @@ function validateImmediateChoiceFirst(instance: Instance, state: State, decision
   const open = openImmediateChoices(instance, state);
   const [first] = open;
   if (first === undefined) return;
-  const isOne =
+  const isImmediateChoice =
     decision.type === 'choose' &&
     open.some(
       ({ process, event }) =>
         process === decision.process &&
         (event === decision.event || canonical(event) === canonical(decision.event)),
     );
-  if (!isOne)
+  if (!isImmediateChoice)
     rejectDecision(
       decision,
       `${first.process} has to take an immediate choice first (${first.event.type})`,
@@ -216,8 +220,8 @@ function applyNodeStep(
 }
 
 function faultsAfter(faults: FaultCount, decision: ActingDecision): FaultCount {
-  const counted = faultKindOf(decision);
-  const after = counted === undefined ? faults : countFault(faults, counted);
+  const faultKind = faultKindOf(decision);
+  const after = faultKind === undefined ? faults : countFault(faults, faultKind);
   return decision.crashAfter === undefined ? after : countFault(after, 'crashes');
 }
 

@@ -36,10 +36,11 @@ export function failsChecksum(file: RunFile): boolean {
  * a run omit it.
  */
 function checksumOf({ header, decisions, footer }: RunFile): string {
-  const { system: _system, module: _module, ...question } = header;
+  const { system: _system, module: _module, ...configuration } = header;
   const { checksum: _checksum, ...end } = footer;
   const digest = new Digest();
-  for (const line of [question, ...decisions, end]) digest.text(JSON.stringify(line, sortKeys));
+  for (const line of [configuration, ...decisions, end])
+    digest.text(JSON.stringify(line, sortKeys));
   return digest.hex();
 }
 

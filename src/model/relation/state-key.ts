@@ -18,14 +18,14 @@ import type { FaultCount, State } from '../system/state.ts';
 function processKey(address: string, { snapshot, timers }: ProcessState): string {
   const { value, context, status, output } = snapshot;
   const history = historyOf(snapshot);
-  const what = `${address}${describeInState(value)}: context`;
-  const ended = status === 'active' ? '' : `${status}${canonical(output, `${what}, output`)}`;
+  const label = `${address}${describeInState(value)}: context`;
+  const ended = status === 'active' ? '' : `${status}${canonical(output, `${label}, output`)}`;
   // A machine in a final state takes no more steps, so the order of its active states does not matter.
   const order =
     status === 'active' ? activeOrderKey(snapshot._nodes as readonly AnyStateNode[]) : '';
   const armed = timers.map((timer) => timerKey(timer)).join(';');
   const shared = aliasingKey(comparedObjects({ snapshot, timers }));
-  return `${address}:${canonical(value)}${canonical(context, what)}${ended}${history}${order}[${armed}]${shared}`;
+  return `${address}:${canonical(value)}${canonical(context, label)}${ended}${history}${order}[${armed}]${shared}`;
 }
 
 /** Encodes the states that each history state restores, regardless of their order. */
@@ -48,8 +48,8 @@ const nodeKeys = encodingCache();
 
 /** The key of a node's state. */
 export function nodeKey(node: NodeState): string {
-  const known = nodeKeys();
-  let key = known.get(node);
+  const cache = nodeKeys();
+  let key = cache.get(node);
   if (key !== undefined) return key;
   const { up, running, operations, disk, agenda, inputs } = node;
   const parts = [
@@ -61,7 +61,7 @@ export function nodeKey(node: NodeState): string {
   if (agenda !== undefined) parts.push(canonical(agenda, 'held effects'));
   if (inputs !== undefined) parts.push(canonical(inputs, 'the inputs of an initial state'));
   key = parts.join('\n');
-  known.set(node, key);
+  cache.set(node, key);
   return key;
 }
 

@@ -71,7 +71,7 @@ export class StateView implements View {
     this.#state = state;
   }
 
-  get lookedAtMessages(): boolean {
+  get hasReadMessages(): boolean {
     return (this.partsRead & stateParts.messages) !== 0;
   }
 

@@ -71,7 +71,8 @@ export function dueExpirations(
     due.flatMap(({ node, decision }) => timersResetBy(instance, state, node, decision)),
   );
   const others = armed.filter(
-    ({ isDue: isOne, decision }) => !isOne && !renewed.has(`${decision.process}|${decision.timer}`),
+    ({ isDue: isTimerDue, decision }) =>
+      !isTimerDue && !renewed.has(`${decision.process}|${decision.timer}`),
   );
   return [...due, ...others].map(({ decision }) => decision);
 }
@@ -84,8 +85,8 @@ function timersResetBy(
   decision: Fire,
 ): readonly string[] {
   return decisionOutcomes(instance, index, nodeAt(state, index), decision).flatMap(({ effects }) =>
-    deliveriesOf(instance, state, effects).flatMap((answer) =>
-      answer.effects.flatMap((effect) =>
+    deliveriesOf(instance, state, effects).flatMap((deliveryStep) =>
+      deliveryStep.effects.flatMap((effect) =>
         effect.type === 'arm' ? [`${effect.process}|${effect.timer.id}`] : [],
       ),
     ),
@@ -117,9 +118,9 @@ function hasEffect(instance: Instance, state: State, index: number, decision: Fi
   return decisionOutcomes(instance, index, before, decision).some(({ node, effects }) => {
     if (nodeKey(node) !== nodeKey(before)) return true;
     return deliveriesOf(instance, state, effects).some(
-      (answer) =>
-        nodeKey(answer.node) !== nodeKey(answer.receiver) ||
-        answer.effects.some(({ type }) => type === 'send'),
+      (deliveryStep) =>
+        nodeKey(deliveryStep.node) !== nodeKey(deliveryStep.receiver) ||
+        deliveryStep.effects.some(({ type }) => type === 'send'),
     );
   });
 }
@@ -132,13 +133,13 @@ export function isDetectionPending(
   instance: Instance,
   state: State,
   locals: readonly LocalDecisions[],
-  down: number,
+  downNode: number,
 ): boolean {
   return locals.some(({ expirations }, index) => {
     const before = nodeAt(state, index);
     return expirations.some(
       ({ decision, suspects }) =>
-        suspects?.includes(down) === true &&
+        suspects?.includes(downNode) === true &&
         decisionOutcomes(instance, index, before, decision).some(
           ({ node }) => nodeKey(node) !== nodeKey(before),
         ),
@@ -152,15 +153,15 @@ function decisionOutcomes(
   index: number,
   before: NodeState,
   decision: ActingDecision,
-  inARow = 0,
+  consecutiveCount = 0,
 ): readonly Pick<NodeRun, 'node' | 'effects'>[] {
   const { node, effects } = nodeStep(instance, index, before, decision);
   const choices = immediateChoices(instance.nodes[index] as NodeDefinition, node);
   const [first] = choices;
   if (first === undefined) return [{ node, effects }];
-  validateChoiceCount(inARow, first);
+  validateChoiceCount(consecutiveCount, first);
   return choices.flatMap((choice) =>
-    decisionOutcomes(instance, index, node, choice, inARow + 1).map((after) => ({
+    decisionOutcomes(instance, index, node, choice, consecutiveCount + 1).map((after) => ({
       node: after.node,
       effects: [...effects, ...after.effects],
     })),

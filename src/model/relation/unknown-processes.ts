@@ -38,14 +38,14 @@ export function unknownProcessTrap(instance: Instance): object {
  * Throws for an unknown process name, unless the system can have it with other parameters, such as a third participant.
  */
 function rejectUnknownProcess({ system, nodes }: Instance, name: string): void {
-  const known = nodes.flatMap(({ processes }) => processes.map(({ address }) => address));
+  const addresses = nodes.flatMap(({ processes }) => processes.map(({ address }) => address));
   const [id = ''] = name.split('/');
   const family = (one: string): string => one.replace(/\d+$/, '#');
-  const isReplica = known.some((one) => one !== family(one) && family(one) === family(name));
+  const isReplica = addresses.some((one) => one !== family(one) && family(one) === family(name));
   const isInstance = nodes.find((node) => node.id === id)?.families.size ?? 0;
   if (isReplica || isInstance > 0 || possibleNodes(system).has(id)) return;
   throw new UserError(
-    `a predicate reads the process "${name}", which "${system.name}" does not have${suggestion(name, known)}`,
+    `a predicate reads the process "${name}", which "${system.name}" does not have${suggestion(name, addresses)}`,
   );
 }
 
@@ -60,14 +60,14 @@ function possibleNodes(system: AnySystem): ReadonlySet<string> {
   let ids = possibleNodeCache.get(system);
   if (ids !== undefined) return ids;
   let combinations: Readonly<Record<string, unknown>>[] = [{}];
-  for (const [name, given] of Object.entries(system.parameters ?? {})) {
-    const { default: usual, min = 0, max, oneOf } = specificationOf(given as never);
+  for (const [name, spec] of Object.entries(system.parameters ?? {})) {
+    const { default: defaultValue, min = 0, max, oneOf } = specificationOf(spec as never);
     const values =
-      typeof usual === 'boolean'
+      typeof defaultValue === 'boolean'
         ? [true, false]
-        : typeof usual === 'number'
-          ? [...new Set([usual, min, Math.min(max ?? 9, 9)])]
-          : (oneOf ?? [usual]);
+        : typeof defaultValue === 'number'
+          ? [...new Set([defaultValue, min, Math.min(max ?? 9, 9)])]
+          : (oneOf ?? [defaultValue]);
     const all = values.flatMap((value) => combinations.map((one) => ({ ...one, [name]: value })));
     combinations = all.slice(0, maxCombinations);
   }

@@ -56,15 +56,15 @@ export const sharedViews: ViewCache = {
       nodes.map((node, index) => sharedNodeViews(definitions[index] as NodeDefinition, node)),
     ),
   records(disk, process) {
-    let ofDisk = recordsViews.get(disk);
-    if (ofDisk === undefined) {
-      ofDisk = new Map();
-      recordsViews.set(disk, ofDisk);
+    let byProcess = recordsViews.get(disk);
+    if (byProcess === undefined) {
+      byProcess = new Map();
+      recordsViews.set(disk, byProcess);
     }
-    let view = ofDisk.get(process);
+    let view = byProcess.get(process);
     if (view === undefined) {
       view = recordsView(disk, process, reusedIfEqual(recordsOf(disk, process, disk.durable)));
-      ofDisk.set(process, view);
+      byProcess.set(process, view);
     }
     return view;
   },

@@ -21,7 +21,7 @@ export class WalkNetwork {
   #step = 0;
   #isFrozen: ((source: number, target: number) => boolean) | undefined;
   /** Whether the frozen links drop messages instead of delaying them. */
-  #loses = false;
+  #dropsFrozen = false;
   #phaseEnd = 0;
 
   constructor(profile: WalkProfile, nodes: number, random: Random) {
@@ -38,13 +38,13 @@ export class WalkNetwork {
     const isFrozen = this.#isFrozen?.(envelope.source, envelope.target) === true;
     let dueAt = this.#dueAt.get(envelope);
     if (dueAt === undefined) {
-      const trouble = this.#profile.troubleOf(envelope.message.type);
-      const loss = this.#profile.loss + trouble / 3;
-      const late = this.#profile.late + (2 * trouble) / 3;
-      const isBlocked = (isFrozen && this.#loses) || !isTargetUp;
-      const draw = this.#random();
-      if (isBlocked) dueAt = draw < late ? this.#later() : never;
-      else dueAt = draw < loss ? never : draw < loss + late ? this.#later() : 0;
+      const faultProbability = this.#profile.troubleOf(envelope.message.type);
+      const loss = this.#profile.loss + faultProbability / 3;
+      const delayProbability = this.#profile.late + (2 * faultProbability) / 3;
+      const isBlocked = (isFrozen && this.#dropsFrozen) || !isTargetUp;
+      const roll = this.#random();
+      if (isBlocked) dueAt = roll < delayProbability ? this.#delayedStep() : never;
+      else dueAt = roll < loss ? never : roll < loss + delayProbability ? this.#delayedStep() : 0;
       this.#dueAt.set(envelope, dueAt);
     }
     if (dueAt === never) return 'lost';
@@ -53,14 +53,17 @@ export class WalkNetwork {
 
   /** Delays a message that stays in flight: a duplicate, or one that its target ignores for now. */
   delay(envelope: RoutedEnvelope): void {
-    this.#dueAt.set(envelope, this.#later());
+    this.#dueAt.set(envelope, this.#delayedStep());
   }
 
   /** Inherits the lost messages of another walk. A few of them are delivered late instead. */
   inherit(parent: WalkNetwork, inFlight: readonly RoutedEnvelope[]): void {
     for (const envelope of inFlight)
       if (parent.#dueAt.get(envelope) === never)
-        this.#dueAt.set(envelope, this.#random() < this.#profile.late ? this.#later() : never);
+        this.#dueAt.set(
+          envelope,
+          this.#random() < this.#profile.late ? this.#delayedStep() : never,
+        );
   }
 
   /** Call this after each step. */
@@ -82,7 +85,7 @@ export class WalkNetwork {
     }
   }
 
-  #later(): number {
+  #delayedStep(): number {
     return this.#step + integerBetween(1, maxDelay, this.#random);
   }
 
@@ -105,7 +108,7 @@ export class WalkNetwork {
       ],
       random,
     );
-    this.#loses = random() < 0.6;
+    this.#dropsFrozen = random() < 0.6;
     this.#phaseEnd = this.#step + integerBetween(10, maxPhase, random);
   }
 }

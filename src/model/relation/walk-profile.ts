@@ -37,7 +37,7 @@ export type Reaction = 'isolate' | 'crash' | 'stall disk';
 const reactions: readonly Reaction[] = ['isolate', 'isolate', 'isolate', 'crash', 'stall disk'];
 
 export function drawProfile(random: Random): WalkProfile {
-  const troubledShare = pick([0, 0.15, 0.3], random);
+  const faultyTypeFraction = pick([0, 0.15, 0.3], random);
   return {
     timer: pick([0.003, 0.01, 0.03, 0.1, 0.3], random),
     disk: pick([0.2, 1, 5, 20], random),
@@ -51,7 +51,7 @@ export function drawProfile(random: Random): WalkProfile {
     crash: pick([0, 0, 0, 0.002, 0.006, 0.02], random),
     diskFault: pick([0, 0, 0.05], random),
     newPhase: pick([0, 0, 0.015, 0.04], random),
-    troubleOf: memoizedDraw(() => (random() < troubledShare ? pick([0.4, 0.7], random) : 0)),
+    troubleOf: memoizedDraw(() => (random() < faultyTypeFraction ? pick([0.4, 0.7], random) : 0)),
     reactionTo: memoizedDraw(() => (random() < 0.3 ? pick(reactions, random) : undefined)),
     reaction: pick([0, 0.2, 0.5, 0.8], random),
   };
@@ -59,9 +59,9 @@ export function drawProfile(random: Random): WalkProfile {
 
 /** Draws a value for each name when it first occurs. */
 function memoizedDraw<T>(draw: () => T): (name: string) => T {
-  const drawn = new Map<string, T>();
+  const cache = new Map<string, T>();
   return (name) => {
-    if (!drawn.has(name)) drawn.set(name, draw());
-    return drawn.get(name) as T;
+    if (!cache.has(name)) cache.set(name, draw());
+    return cache.get(name) as T;
   };
 }

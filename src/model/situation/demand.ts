@@ -31,12 +31,12 @@ export interface Demand {
 export function demandOf(
   anyOf: readonly OperationPattern[],
   atMost: number | undefined,
-  again: boolean,
+  allowsRetries: boolean,
 ): Demand {
   const hasSerial = anyOf.some(({ fields }) =>
     Object.values(fields).some(({ kind }) => kind === 'serial'),
   );
-  return { anyOf, atMost, again, counts: atMost !== undefined || hasSerial };
+  return { anyOf, atMost, again: allowsRetries, counts: atMost !== undefined || hasSerial };
 }
 
 /** The serial id of an operation, such as `client#3`. */
@@ -49,19 +49,22 @@ export function keyName({ prefix = 'k' }: { readonly prefix?: string }, rank: nu
   return `${prefix}${rank}`;
 }
 
-/** Whether the operation can follow `done` earlier ones, as a new operation (`new`) or as a retry (`again`). */
+/** Whether the operation can follow `startedCount` earlier ones, as a new operation (`new`) or as a retry (`again`). */
 export function matchOperation(
   demand: Demand,
   process: Address,
-  done: number,
+  startedCount: number,
   operation: EventObject,
 ): 'new' | 'again' | undefined {
-  const isNew = done < (demand.atMost ?? Number.POSITIVE_INFINITY);
-  if (isNew && demand.anyOf.some((pattern) => matches(pattern, process, done + 1, operation)))
+  const isNew = startedCount < (demand.atMost ?? Number.POSITIVE_INFINITY);
+  if (
+    isNew &&
+    demand.anyOf.some((pattern) => matches(pattern, process, startedCount + 1, operation))
+  )
     return 'new';
   if (!demand.again) return undefined;
   const number = serialNumberOf(demand, process, operation);
-  if (number === undefined || number > done) return undefined;
+  if (number === undefined || number > startedCount) return undefined;
   const isKnown = demand.anyOf.some((pattern) => matches(pattern, process, number, operation));
   return isKnown ? 'again' : undefined;
 }
@@ -90,15 +93,16 @@ function matches(
   operation: EventObject,
 ): boolean {
   if (model.type !== operation.type) return false;
-  const given = operation as Readonly<Record<string, unknown>>;
-  const own = model as Readonly<Record<string, unknown>>;
+  const actual = operation as Readonly<Record<string, unknown>>;
+  const expected = model as Readonly<Record<string, unknown>>;
   for (const name of Object.keys(fields)) {
     const distribution = fields[name] as FieldDistribution;
-    if (!(name in given) || !isPossible(distribution, process, number, given[name])) return false;
+    if (!(name in actual) || !isPossible(distribution, process, number, actual[name])) return false;
   }
-  for (const name of Object.keys(own))
-    if (!(name in fields) && !(name in given && isDeepEqual(own[name], given[name]))) return false;
-  return Object.keys(given).every((name) => name in fields || name in own);
+  for (const name of Object.keys(expected))
+    if (!(name in fields) && !(name in actual && isDeepEqual(expected[name], actual[name])))
+      return false;
+  return Object.keys(actual).every((name) => name in fields || name in expected);
 }
 
 function isPossible(
@@ -136,7 +140,7 @@ const maxOperations = 1000;
 export function possibleOperations(
   demand: Demand,
   process: Address,
-  done: number,
+  startedCount: number,
 ): readonly EventObject[] {
   const possible = new Map<string, EventObject>();
   const add = (number: number): void => {
@@ -149,8 +153,8 @@ export function possibleOperations(
           );
       }
   };
-  if (done < (demand.atMost ?? Number.POSITIVE_INFINITY)) add(done + 1);
-  if (demand.again) for (let number = 1; number <= done; number++) add(number);
+  if (startedCount < (demand.atMost ?? Number.POSITIVE_INFINITY)) add(startedCount + 1);
+  if (demand.again) for (let number = 1; number <= startedCount; number++) add(number);
   return [...possible.values()];
 }
 

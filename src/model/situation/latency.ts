@@ -64,9 +64,9 @@ export function regions(
   validateOptions('regions', options, { otherwise: true, scatter: true });
   const { otherwise, scatter = true } = options;
   const latency: RegionalLatency = { kind: 'regions', places: { ...places }, scatter };
-  const placed = otherwise === undefined ? latency : { ...latency, otherwise };
-  tableOf(placed);
-  return placed;
+  const resolved = otherwise === undefined ? latency : { ...latency, otherwise };
+  tableOf(resolved);
+  return resolved;
 }
 
 /** The latency of a link between two nodes. Throws a {@link UserError} for a node without a region. */
@@ -78,47 +78,49 @@ export function regionalDistribution(
   const { regions, meanMs, minMs, deviationMs } = tableOf(latency);
   const row = regions.indexOf(regionOf(latency, from));
   const column = regions.indexOf(regionOf(latency, to));
-  const of = (table: RegionTable['meanMs']): number => table[row]?.[column] ?? 0;
-  const mean = of(meanMs) / 2;
-  const offsetMs = of(minMs) / 2;
-  const beyond = mean - offsetMs;
-  if (!latency.scatter || beyond <= 0) return { kind: 'constant', ms: mean };
+  const lookUp = (table: RegionTable['meanMs']): number => table[row]?.[column] ?? 0;
+  const mean = lookUp(meanMs) / 2;
+  const offsetMs = lookUp(minMs) / 2;
+  const excessMs = mean - offsetMs;
+  if (!latency.scatter || excessMs <= 0) return { kind: 'constant', ms: mean };
   // Fit a log-normal distribution to the latency above the offset, by the method of moments. The measured variance is
   // the sum over both directions.
-  const spread = 1 + (of(deviationMs) / Math.SQRT2 / beyond) ** 2;
+  const spread = 1 + (lookUp(deviationMs) / Math.SQRT2 / excessMs) ** 2;
   return {
     kind: 'logNormal',
-    medianMs: beyond / Math.sqrt(spread),
+    medianMs: excessMs / Math.sqrt(spread),
     sigma: Math.sqrt(Math.log(spread)),
     offsetMs,
   };
 }
 
 function regionOf({ places, otherwise }: RegionalLatency, node: NodeId): string {
-  const place = Object.hasOwn(places, node) ? places[node] : otherwise;
-  if (place === undefined)
+  const regionName = Object.hasOwn(places, node) ? places[node] : otherwise;
+  if (regionName === undefined)
     throw new UserError(
       `the latency has no region for node "${node}"; add it, or give all other nodes a region with { otherwise: REGION }`,
     );
-  return place;
+  return regionName;
 }
 
 /** The table that contains all the regions. */
 function tableOf({ places, otherwise }: RegionalLatency): RegionTable {
-  const named = [...Object.values(places), ...(otherwise === undefined ? [] : [otherwise])];
-  const [first] = named;
+  const regionNames = [...Object.values(places), ...(otherwise === undefined ? [] : [otherwise])];
+  const [first] = regionNames;
   if (first === undefined)
     throw new UserError('the latency has no regions; write regions({ node: REGION })');
   const table = regionTables.find(({ regions }) => regions.includes(first));
-  const known = table?.regions ?? regionTables.flatMap(({ regions }) => regions);
-  for (const region of named)
-    if (!known.includes(region)) {
-      const elsewhere = regionTables.find(({ regions }) => regions.includes(region));
-      if (table !== undefined && elsewhere !== undefined)
+  const validRegions = table?.regions ?? regionTables.flatMap(({ regions }) => regions);
+  for (const region of regionNames)
+    if (!validRegions.includes(region)) {
+      const otherTable = regionTables.find(({ regions }) => regions.includes(region));
+      if (table !== undefined && otherTable !== undefined)
         throw new UserError(
-          `${first} is a region of ${table.provider} and ${region} one of ${elsewhere.provider}; there are no measurements between them, so use regions of one provider`,
+          `${first} is a region of ${table.provider} and ${region} one of ${otherTable.provider}; there are no measurements between them, so use regions of one provider`,
         );
-      throw new UserError(`there is no measured region "${region}"${suggestion(region, known)}`);
+      throw new UserError(
+        `there is no measured region "${region}"${suggestion(region, validRegions)}`,
+      );
     }
   if (table === undefined) throw new Error('invariant broken: a known region is in no table');
   return table;

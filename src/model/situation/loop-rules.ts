@@ -42,25 +42,25 @@ export function clientLoops(instance: Instance, loops: Loops): readonly ClientLo
   const clients = clientsOf(instance);
   const names = new Set<string>();
   return loops.flatMap((loop, index) => {
-    const what = `loop ${index + 1}`;
+    const label = `loop ${index + 1}`;
     const name = loop.name ?? String(index + 1);
     if (names.has(name))
       throw new UserError(`two loops are called "${name}"; loop names must be unique`);
     names.add(name);
-    validateLoop(loop, what);
+    validateLoop(loop, label);
     const processes = loop.processes ?? [...clients.keys()];
     if (processes.length === 0)
       throw new UserError(
-        `${what} has no client: no process of "${instance.system.name}" declares operations`,
+        `${label} has no client: no process of "${instance.system.name}" declares operations`,
       );
     return processes.map((process): ClientLoop => {
-      const own = clients.get(process);
-      if (own === undefined)
+      const clientOperations = clients.get(process);
+      if (clientOperations === undefined)
         throw new UserError(
-          `${what} targets "${process}", which declares no operations${suggestion(process, [...clients.keys()])}`,
+          `${label} targets "${process}", which declares no operations${suggestion(process, [...clients.keys()])}`,
         );
-      const mix = operationMixOf(loop, process, own, what);
-      rejectMissingCall(loop, mix, what);
+      const mix = operationMixOf(loop, process, clientOperations, label);
+      rejectMissingCall(loop, mix, label);
       return { loop, name, process, mix };
     });
   });
@@ -96,78 +96,78 @@ function operationMixOf(
   { mix, fields = {} }: Loop,
   process: Address,
   { declared, types }: ClientOperations,
-  what: string,
+  label: string,
 ): readonly ResolvedOperation[] {
   if (mix === undefined && declared.length === 0)
     throw new UserError(
-      `${what} has no mix, and ${process} declares no operations; name one, such as "mix":[{"operation":{"type":"READ"}}]`,
+      `${label} has no mix, and ${process} declares no operations; name one, such as "mix":[{"operation":{"type":"READ"}}]`,
     );
-  const given: readonly MixedOperation[] = mix ?? declared.map((operation) => ({ operation }));
+  const entries: readonly MixedOperation[] = mix ?? declared.map((operation) => ({ operation }));
   // A declared operation has the id of one call. If that id were reused, a service would treat the call as a duplicate.
   const isUnnamed = (operation: MixedOperation['operation']): boolean =>
     (mix === undefined || !('call' in operation)) &&
     declared.some((one) => one.type === operation.type && callOf(one) !== undefined);
-  const full: ResolvedOperation[] = [];
-  for (const { operation, weight = 1, fields: own = {} } of given) {
+  const resolved: ResolvedOperation[] = [];
+  for (const { operation, weight = 1, fields: operationFields = {} } of entries) {
     const { type } = operation;
     if (!types.includes(type))
       throw new UserError(
-        `${what} sends ${process} the operation ${JSON.stringify(type)}, which it does not declare${suggestion(type, types)}`,
+        `${label} sends ${process} the operation ${JSON.stringify(type)}, which it does not declare${suggestion(type, types)}`,
       );
-    const all = { ...(isUnnamed(operation) && serialCalls), ...fields, ...own };
-    for (const [field, law] of Object.entries(all))
-      validateField(law, `${what}: field ${field} of ${type}`);
-    if (weight > 0) full.push({ operation, weight, fields: all });
+    const all = { ...(isUnnamed(operation) && serialCalls), ...fields, ...operationFields };
+    for (const [field, distribution] of Object.entries(all))
+      validateField(distribution, `${label}: field ${field} of ${type}`);
+    if (weight > 0) resolved.push({ operation, weight, fields: all });
   }
-  if (full.length === 0)
+  if (resolved.length === 0)
     throw new UserError(
-      `${what} has no operation with a positive weight; give one in its mix the weight 1`,
+      `${label} has no operation with a positive weight; give one in its mix the weight 1`,
     );
-  return full;
+  return resolved;
 }
 
-function rejectMissingCall(loop: Loop, mix: readonly ResolvedOperation[], what: string): void {
+function rejectMissingCall(loop: Loop, mix: readonly ResolvedOperation[], label: string): void {
   const isConcurrent = loop.loop === 'closed' && (loop.users ?? 1) > 1;
   if (!isConcurrent && loop.retries === undefined) return;
-  const without = mix.find(({ fields }) => fields.call?.kind !== 'serial');
-  if (without === undefined) return;
-  const why = isConcurrent ? `${(loop as { users?: number }).users} users` : 'retries';
+  const missingCall = mix.find(({ fields }) => fields.call?.kind !== 'serial');
+  if (missingCall === undefined) return;
+  const reason = isConcurrent ? `${(loop as { users?: number }).users} users` : 'retries';
   throw new UserError(
-    `${what} has ${why}, so each operation needs its own "call", and ${without.operation.type} has none; add "fields":{"call":{"kind":"serial"}}`,
+    `${label} has ${reason}, so each operation needs its own "call", and ${missingCall.operation.type} has none; add "fields":{"call":{"kind":"serial"}}`,
   );
 }
 
 /** Validates the fields of a loop that depend on each other. The schema has already validated each field separately. */
-function validateLoop(loop: Loop, what: string): void {
+function validateLoop(loop: Loop, label: string): void {
   const { fromMs = 0, untilMs = fromMs, retries } = loop;
   if (untilMs < fromMs)
     throw new UserError(
-      `${what}: untilMs is ${untilMs}; it must not come before fromMs, ${fromMs}`,
+      `${label}: untilMs is ${untilMs}; it must not come before fromMs, ${fromMs}`,
     );
   if (retries?.attempts === 1 && retries.timeoutMs === undefined)
     throw new UserError(
-      `${what}: retries.attempts is 1 and there is no timeoutMs, so nothing is ever retried or given up; allow more attempts, or give a timeoutMs`,
+      `${label}: retries.attempts is 1 and there is no timeoutMs, so nothing is ever retried or given up; allow more attempts, or give a timeoutMs`,
     );
   if (loop.loop === 'closed' && (loop.users ?? 1) > maxUsers)
     throw new UserError(
-      `${what}: users is ${loop.users}; it must be a whole number from 1 to ${maxUsers}`,
+      `${label}: users is ${loop.users}; it must be a whole number from 1 to ${maxUsers}`,
     );
 }
 
-function validateField(field: FieldDistribution, what: string): void {
+function validateField(field: FieldDistribution, label: string): void {
   if (field.kind === 'serial') return;
   if (field.kind !== 'values') {
     if (field.keys <= maxKeys) return;
     throw new UserError(
-      `${what}: keys is ${field.keys}; it must be a whole number from 1 to ${maxKeys}`,
+      `${label}: keys is ${field.keys}; it must be a whole number from 1 to ${maxKeys}`,
     );
   }
   const { values, weights } = field;
   if (values.length === 0)
-    throw new UserError(`${what}: values must be a list of at least one value`);
+    throw new UserError(`${label}: values must be a list of at least one value`);
   if (weights === undefined) return;
   if (weights.length !== values.length || weights.every((one) => one === 0))
     throw new UserError(
-      `${what}: weights are ${JSON.stringify(weights)}; they must be ${values.length} numbers, zero or more and not all zero, one for each value`,
+      `${label}: weights are ${JSON.stringify(weights)}; they must be ${values.length} numbers, zero or more and not all zero, one for each value`,
     );
 }

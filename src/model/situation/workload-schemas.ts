@@ -138,6 +138,6 @@ export function validateOperations(
     validateSchema(operationSchema, operation, withSourcePrefix(source, `operation ${index + 1}`));
 }
 
-function withSourcePrefix(source: string | undefined, what: string): string {
-  return source === undefined ? what : `${source}: ${what}`;
+function withSourcePrefix(source: string | undefined, label: string): string {
+  return source === undefined ? label : `${source}: ${label}`;
 }

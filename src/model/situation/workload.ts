@@ -44,8 +44,8 @@ function withOperations(instance: Instance, workload: Workload): Instance {
   for (const [index, planned] of workload.entries()) validateOperation(instance, planned, index);
   rejectUnsorted(workload);
   return withProcesses(instance, (definition) => {
-    const own = workload.filter(({ process }) => process === definition.address);
-    const operations = own.map(({ operation }) => operation);
+    const processWorkload = workload.filter(({ process }) => process === definition.address);
+    const operations = processWorkload.map(({ operation }) => operation);
     return mergeFields(definition, {
       process: mergeFields(definition.process, { operations }) as never,
     });
@@ -64,8 +64,8 @@ function demandsOf(instance: Instance, loops: Loops): ReadonlyMap<Address, Deman
   for (const one of clientLoops(instance, loops))
     byProcess.set(one.process, [...(byProcess.get(one.process) ?? []), one]);
   const demands = new Map<Address, Demand>();
-  for (const [process, own] of byProcess) {
-    const patterns = own.flatMap(({ mix }) =>
+  for (const [process, processLoops] of byProcess) {
+    const patterns = processLoops.flatMap(({ mix }) =>
       mix.map(
         ({ operation, fields }): OperationPattern => ({
           operation,
@@ -74,13 +74,13 @@ function demandsOf(instance: Instance, loops: Loops): ReadonlyMap<Address, Deman
       ),
     );
     let atMost: number | undefined = 0;
-    for (const { loop } of own)
+    for (const { loop } of processLoops)
       atMost =
         atMost === undefined || loop.operations === undefined
           ? undefined
           : atMost + loop.operations;
-    const again = own.some(({ loop }) => loop.retries !== undefined);
-    demands.set(process, demandOf(patterns, atMost, again));
+    const allowsRetries = processLoops.some(({ loop }) => loop.retries !== undefined);
+    demands.set(process, demandOf(patterns, atMost, allowsRetries));
   }
   return demands;
 }
@@ -130,23 +130,23 @@ function validateOperation(
   { process, operation, afterMs, atMs }: PlannedOperation,
   index: number,
 ): void {
-  const what = `operation ${index + 1}`;
+  const label = `operation ${index + 1}`;
   const clients = clientsOf(instance);
-  const own = clients.get(process);
-  if (own === undefined)
+  const client = clients.get(process);
+  if (client === undefined)
     throw new UserError(
-      `${what} targets "${process}", which declares no operations${suggestion(process, [...clients.keys()])}`,
+      `${label} targets "${process}", which declares no operations${suggestion(process, [...clients.keys()])}`,
     );
   // Only the type must be declared; a workload can have other fields.
-  if (!own.types.includes(operation.type)) {
-    const known = own.declared.map((one) => canonical(one));
+  if (!client.types.includes(operation.type)) {
+    const declaredKeys = client.declared.map((one) => canonical(one));
     throw new UserError(
-      `${what} is ${canonical(operation)}, which ${process} does not declare; it declares ${(known.length > 0 ? known : own.types).join(', ')}`,
+      `${label} is ${canonical(operation)}, which ${process} does not declare; it declares ${(declaredKeys.length > 0 ? declaredKeys : client.types).join(', ')}`,
     );
   }
   if (atMs !== undefined && afterMs !== undefined)
     throw new UserError(
-      `${what} (${operation.type} of ${process}) has both atMs and afterMs; give a time, or a delay after the previous operation`,
+      `${label} (${operation.type} of ${process}) has both atMs and afterMs; give a time, or a delay after the previous operation`,
     );
 }
 
@@ -158,14 +158,14 @@ function rejectUnsorted(workload: Workload): void {
     const before = last.get(process);
     last.set(process, planned);
     if (before === undefined) continue;
-    const what = `operation ${index + 1} (${operation.type} of ${process})`;
+    const label = `operation ${index + 1} (${operation.type} of ${process})`;
     if ((before.atMs === undefined) !== (atMs === undefined))
       throw new UserError(
-        `${what} ${atMs === undefined ? 'has no' : 'has an'} atMs, unlike the one before it; give it to all operations of a process or to none`,
+        `${label} ${atMs === undefined ? 'has no' : 'has an'} atMs, unlike the one before it; give it to all operations of a process or to none`,
       );
     if (atMs !== undefined && before.atMs !== undefined && atMs < before.atMs)
       throw new UserError(
-        `${what} arrives at ${atMs} ms, before the previous operation of ${process} (${before.atMs} ms); sort them by time`,
+        `${label} arrives at ${atMs} ms, before the previous operation of ${process} (${before.atMs} ms); sort them by time`,
       );
   }
 }

@@ -61,24 +61,28 @@ export function withMark(
   // real-time order constrains them.
   const call = callOf(data);
   const client = call ?? process;
-  const known = history[client];
+  const existing = history[client];
   // All attempts of a call form one operation, from the first attempt to the first response. As a separate operation, a
   // retry would have to take effect again.
-  if (call !== undefined && known !== undefined && (name === 'invoked' || known.open === null))
+  if (
+    call !== undefined &&
+    existing !== undefined &&
+    (name === 'invoked' || existing.open === null)
+  )
     return history;
-  const own = known ?? noCalls;
-  const { returned, open, abandoned } = own;
+  const clientCalls = existing ?? noCalls;
+  const { returned, open, abandoned } = clientCalls;
   if (name === 'invoked') {
-    const made: OpenCall = { call: data, after: responseCounts(history) };
-    const given = open === null ? abandoned : sortCalls([...abandoned, open]);
-    return { ...history, [client]: { returned, open: made, abandoned: given } };
+    const openCall: OpenCall = { call: data, after: responseCounts(history) };
+    const nextAbandoned = open === null ? abandoned : sortCalls([...abandoned, open]);
+    return { ...history, [client]: { returned, open: openCall, abandoned: nextAbandoned } };
   }
   if (open === null)
     throw new UserError(
       `${process} marks \`returned\` without a pending operation; mark \`invoked\` when it makes the call, and ignore responses that it no longer awaits`,
     );
-  const answered = appended(returned, [{ call: open.call, after: open.after, answer: data }]);
-  return { ...history, [client]: { returned: answered, open: null, abandoned } };
+  const nextReturned = appended(returned, [{ call: open.call, after: open.after, answer: data }]);
+  return { ...history, [client]: { returned: nextReturned, open: null, abandoned } };
 }
 
 /** Whether any call has returned. A history without a response is trivially linearizable. */
@@ -122,33 +126,35 @@ export function timedCalls(history: ClientHistory): readonly TimedCall[] {
     invoked: number;
     returned?: number;
   }[] = [];
-  const answered = new Map<Address, (typeof calls)[number][]>();
+  const returnedByProcess = new Map<Address, (typeof calls)[number][]>();
   for (const process of processes) {
     const { returned, open, abandoned } = history[process] ?? noCalls;
-    const placed = [...returned, ...abandoned, ...(open === null ? [] : [open])].map((made) => ({
-      process,
-      made,
-      seen: Object.values(made.after).reduce((sum, count) => sum + count, 0),
-      invoked: 0,
-    }));
-    calls.push(...placed);
-    answered.set(process, placed.slice(0, returned.length));
+    const processCalls = [...returned, ...abandoned, ...(open === null ? [] : [open])].map(
+      (invocation) => ({
+        process,
+        made: invocation,
+        seen: Object.values(invocation.after).reduce((sum, count) => sum + count, 0),
+        invoked: 0,
+      }),
+    );
+    calls.push(...processCalls);
+    returnedByProcess.set(process, processCalls.slice(0, returned.length));
   }
   calls.sort((a, b) => a.seen - b.seen);
-  const done = new Map<Address, number>();
-  let place = 0;
+  const returnedCounts = new Map<Address, number>();
+  let time = 0;
   const returnUpTo = (process: Address, count: number): void => {
-    for (let index = done.get(process) ?? 0; index < count; index++) {
-      const call = answered.get(process)?.[index];
-      if (call !== undefined) call.returned = place++;
+    for (let index = returnedCounts.get(process) ?? 0; index < count; index++) {
+      const call = returnedByProcess.get(process)?.[index];
+      if (call !== undefined) call.returned = time++;
     }
-    done.set(process, Math.max(count, done.get(process) ?? 0));
+    returnedCounts.set(process, Math.max(count, returnedCounts.get(process) ?? 0));
   };
   for (const one of calls) {
     for (const process of processes) returnUpTo(process, one.made.after[process] ?? 0);
-    one.invoked = place++;
+    one.invoked = time++;
   }
-  for (const process of processes) returnUpTo(process, answered.get(process)?.length ?? 0);
+  for (const process of processes) returnUpTo(process, returnedByProcess.get(process)?.length ?? 0);
   return calls.map(({ process, made, invoked, returned }) => ({
     process,
     call: made.call,

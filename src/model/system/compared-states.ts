@@ -7,8 +7,8 @@ import { HashConsTable } from '../data/hash-consing.ts';
 import { isMarkedReadOnly } from '../data/user-functions.ts';
 import type { Property } from './property.ts';
 
-/** Creates a function that replaces the objects in a state by their interned versions from the table `ones`. */
-type ViewFactory<V> = (ones: HashConsTable) => (state: V) => V;
+/** Creates a function that replaces the objects in a state by their interned versions from `table`. */
+type ViewFactory<V> = (table: HashConsTable) => (state: V) => V;
 
 /**
  * Wraps a transition property so that `===` compares contents. The cache is cleared after `maxInterned` objects, which
@@ -16,26 +16,26 @@ type ViewFactory<V> = (ones: HashConsTable) => (state: V) => V;
  */
 export function withStructuralEquality<V>(
   property: Property<V>,
-  showing: ViewFactory<V>,
+  createView: ViewFactory<V>,
   maxInterned = 20_000,
 ): Property<V> {
   if (property.kind !== 'transition' || isMarkedReadOnly(property.allows)) return property;
   const { allows } = property;
-  let ones = new HashConsTable();
-  let shown = showing(ones);
+  let table = new HashConsTable();
+  let toView = createView(table);
   return {
     ...property,
     allows(before, after) {
-      if (ones.size > maxInterned) {
-        ones = new HashConsTable();
-        shown = showing(ones);
+      if (table.size > maxInterned) {
+        table = new HashConsTable();
+        toView = createView(table);
       }
-      return allows(shown(before), shown(after));
+      return allows(toView(before), toView(after));
     },
   };
 }
 
 /** Interns the states of an abstract system, which are plain data. */
-export function internedDataView<S>(ones: HashConsTable): (state: S) => S {
-  return (state) => ones.of(state);
+export function internedDataView<S>(table: HashConsTable): (state: S) => S {
+  return (state) => table.of(state);
 }

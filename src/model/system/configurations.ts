@@ -9,7 +9,7 @@ type Parameters = Readonly<Record<string, unknown>>;
  */
 export function configurationsOf(
   { variations }: Pick<AnySystem, 'variations'>,
-  given: Parameters,
+  provided: Parameters,
 ): readonly Parameters[] {
   // Apply the variations from last to first, because each one overrides those that it is based on.
   return variations.reduceRight<readonly Parameters[]>(
@@ -21,6 +21,6 @@ export function configurationsOf(
           ...overrides,
         })),
       ),
-    [given],
+    [provided],
   );
 }

@@ -5,13 +5,16 @@ type Links = readonly (readonly [string, string])[];
 
 /** Formats links as `between a and b; from a to c`. A pair that is connected in both directions is listed once. */
 export function describeLinks(links: Links): string {
-  const isBoth = ([a, b]: Links[number]): boolean => links.some(([c, d]) => c === b && d === a);
-  const both = links.filter(isBoth);
-  const once = both.filter(([a, b], index) =>
-    both.slice(index).some(([c, d]) => c === b && d === a),
+  const isBidirectional = ([a, b]: Links[number]): boolean =>
+    links.some(([c, d]) => c === b && d === a);
+  const bidirectional = links.filter(isBidirectional);
+  const uniquePairs = bidirectional.filter(([a, b], index) =>
+    bidirectional.slice(index).some(([c, d]) => c === b && d === a),
   );
-  const single = links.filter((link) => !isBoth(link));
-  return [...groupLinks('between', 'and', once), ...groupLinks('from', 'to', single)].join('; ');
+  const oneWay = links.filter((link) => !isBidirectional(link));
+  return [...groupLinks('between', 'and', uniquePairs), ...groupLinks('from', 'to', oneWay)].join(
+    '; ',
+  );
 }
 
 function groupLinks(first: string, second: string, links: Links): readonly string[] {

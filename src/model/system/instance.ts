@@ -8,7 +8,7 @@ import { createStepper } from '../machine/local-step.ts';
 import { validateMachine } from '../machine/machine-rules.ts';
 import type { Node, Process } from '../machine/process.ts';
 import { shareStates } from '../machine/state-paths.ts';
-import type { NodeDefinition, Place, ProcessDefinition } from '../node/node.ts';
+import type { NodeDefinition, ProcessDefinition, ResolvedAddress } from '../node/node.ts';
 import { withStructuralEquality } from './compared-states.ts';
 import { configurationsOf } from './configurations.ts';
 import { lemmaSwitch, propertiesAndLemmas, withLemmaObserver } from './lemmas.ts';
@@ -39,7 +39,7 @@ export interface Instance {
   /** The node of that name. Throws a {@link UserError} for an unknown one. */
   node(id: NodeId): NodeDefinition;
   /** The node that hosts the address. Throws a {@link UserError} for an unknown one. */
-  placeOf(address: Address): Place;
+  placeOf(address: Address): ResolvedAddress;
 }
 
 const namePattern = /^[\p{L}\p{M}\p{N}_.:-]+$/u;
@@ -50,11 +50,11 @@ const namePattern = /^[\p{L}\p{M}\p{N}_.:-]+$/u;
  */
 export function instantiate(
   system: AnySystem,
-  given: Readonly<Record<string, unknown>> = {},
+  provided: Readonly<Record<string, unknown>> = {},
 ): Instance {
   validateSystem(system);
   const specs = system.parameters ?? {};
-  const [configuration = given] = configurationsOf(system, given);
+  const [configuration = provided] = configurationsOf(system, provided);
   const disabled = disabledRules(system, configuration);
   const lemmas = lemmaSwitch(system, disabled.others);
   const declaredValues = parameterValues(specs, lemmas.others, system.name);
@@ -75,22 +75,29 @@ export function instantiate(
     );
   const nodes: NodeDefinition[] = [];
   const byId = new Map<NodeId, NodeDefinition>();
-  const places = new Map<Address, Place>();
+  const resolvedAddresses = new Map<Address, ResolvedAddress>();
   /** The node of each family, by the family's address. */
   const familyNodes = new Map<Address, number>();
 
   const locateFrom =
-    (node: number, id: NodeId, locals: ReadonlyMap<string, Place>, families: ReadonlySet<string>) =>
-    (to: Address, sender: Address): Place => {
+    (
+      node: number,
+      id: NodeId,
+      locals: ReadonlyMap<string, ResolvedAddress>,
+      families: ReadonlySet<string>,
+    ) =>
+    (to: Address, sender: Address): ResolvedAddress => {
       const local = locals.size === 0 ? undefined : locals.get(to);
       if (local !== undefined) return local;
       const slash = families.size === 0 ? -1 : to.indexOf('/');
       if (slash > 0 && families.has(to.slice(0, slash))) return { node, address: `${id}/${to}` };
-      return places.get(to) ?? instancePlace(to) ?? rejectAddress(to, `${sender} sends to`);
+      return (
+        resolvedAddresses.get(to) ?? resolveInstance(to) ?? rejectAddress(to, `${sender} sends to`)
+      );
     };
 
   /** Resolves the address of a family instance, `node/family/key`. */
-  const instancePlace = (address: Address): Place | undefined => {
+  const resolveInstance = (address: Address): ResolvedAddress | undefined => {
     const afterFamily = address.indexOf('/', address.indexOf('/') + 1);
     const node = afterFamily < 0 ? undefined : familyNodes.get(address.slice(0, afterFamily));
     return node === undefined ? undefined : { node, address };
@@ -98,7 +105,7 @@ export function instantiate(
 
   const rejectAddress = (address: Address, messageStart: string): never => {
     throw new UserError(
-      `${messageStart} "${address}", which is not a process of "${system.name}"${suggestion(address, [...places.keys()])}`,
+      `${messageStart} "${address}", which is not a process of "${system.name}"${suggestion(address, [...resolvedAddresses.keys()])}`,
     );
   };
 
@@ -115,16 +122,16 @@ export function instantiate(
     const hosted: readonly (readonly [string, Process])[] =
       entry.kind === 'process' ? [[id, entry]] : Object.entries(entry.processes);
     const define = (address: Address, local: string, process: Process): ProcessDefinition => {
-      let own = process;
-      for (const variation of variations) own = applyVariation(own, variation);
-      own = withPureRecovery(own, address);
-      validateMachine(own);
-      validateProcessOptions(own, address, ids);
+      let configured = process;
+      for (const variation of variations) configured = applyVariation(configured, variation);
+      configured = withPureRecovery(configured, address);
+      validateMachine(configured);
+      validateProcessOptions(configured, address, ids);
       return {
-        address: interned(address),
+        address: intern(address),
         name: local,
-        process: own,
-        stepper: createStepper(own, address),
+        process: configured,
+        stepper: createStepper(configured, address),
       };
     };
     const processes = Array.from(hosted, ([local, process]) =>
@@ -134,16 +141,16 @@ export function instantiate(
     if (entry.kind === 'node')
       for (const [family, { process }] of Object.entries(entry.families))
         families.set(family, define(`${id}/${family}`, family, process));
-    const locals = new Map<string, Place>();
+    const locals = new Map<string, ResolvedAddress>();
     for (const { address, name } of processes) {
-      const place = { node: index, address };
-      places.set(address, place);
-      if (entry.kind === 'node') locals.set(name, place);
+      const resolved = { node: index, address };
+      resolvedAddresses.set(address, resolved);
+      if (entry.kind === 'node') locals.set(name, resolved);
     }
     for (const { address } of families.values()) familyNodes.set(address, index);
     const locate = locateFrom(index, id, locals, new Set(families.keys()));
-    const hearers = processes.filter(({ process }) => process.hears !== undefined);
-    const node: NodeDefinition = { id, index, processes, families, hearers, locate };
+    const subscribers = processes.filter(({ process }) => process.hears !== undefined);
+    const node: NodeDefinition = { id, index, processes, families, hearers: subscribers, locate };
     nodes.push(node);
     byId.set(id, node);
   }
@@ -165,7 +172,7 @@ export function instantiate(
     hasHistory: system.properties.some(
       ({ kind }: { readonly kind: Property['kind'] }) => kind === 'linearizable',
     ),
-    starts: startsOf(system, parameters, places),
+    starts: startsOf(system, parameters, resolvedAddresses),
     hasImmediateChoices: nodes.some(({ processes, families }) =>
       [...processes, ...families.values()].some(({ process }) =>
         process.choices?.some(({ immediate }) => immediate === true),
@@ -183,19 +190,21 @@ export function instantiate(
       return node;
     },
     placeOf: (address) =>
-      places.get(address) ?? instancePlace(address) ?? rejectAddress(address, 'the address'),
+      resolvedAddresses.get(address) ??
+      resolveInstance(address) ??
+      rejectAddress(address, 'the address'),
   };
 }
 
 /** Returns an interned copy of the string. V8 interns property keys, and compares interned strings by pointer. */
-function interned(text: string): string {
+function intern(text: string): string {
   return Object.keys({ [text]: true })[0] as string;
 }
 
 function startsOf(
   system: AnySystem,
   parameters: Readonly<Record<string, ParameterValue>>,
-  places: ReadonlyMap<Address, Place>,
+  resolvedAddresses: ReadonlyMap<Address, ResolvedAddress>,
 ): readonly ReadonlyMap<Address, unknown>[] {
   const starts = system.starts?.(parameters as never) ?? [{}];
   if (starts.length === 0)
@@ -203,9 +212,9 @@ function startsOf(
       `"${system.name}" has no start with the parameters ${JSON.stringify(parameters)}; it needs at least one`,
     );
   for (const address of starts.flatMap((start) => Object.keys(start)))
-    if (!places.has(address))
+    if (!resolvedAddresses.has(address))
       throw new UserError(
-        `a start of "${system.name}" has an input for "${address}", which is not one of its processes${suggestion(address, [...places.keys()])}`,
+        `a start of "${system.name}" has an input for "${address}", which is not one of its processes${suggestion(address, [...resolvedAddresses.keys()])}`,
       );
   return starts.map((start) => new Map(Object.entries(start)));
 }
@@ -245,14 +254,15 @@ function rejectUnknownMachines(
   variations: readonly Variation[],
   nodes: readonly NodeDefinition[],
 ): void {
-  const known = new Set<string>();
+  const machineIds = new Set<string>();
   for (const { processes, families } of nodes)
-    for (const { process } of [...processes, ...families.values()]) known.add(process.machine.id);
+    for (const { process } of [...processes, ...families.values()])
+      machineIds.add(process.machine.id);
   for (const { provide, patch, recover } of variations)
     for (const id of [provide, patch, recover].flatMap((rules) => Object.keys(rules ?? {})))
-      if (!known.has(id))
+      if (!machineIds.has(id))
         throw new UserError(
-          `"${system.name}" changes the rules of machine "${id}", which no process has${suggestion(id, [...known])}`,
+          `"${system.name}" changes the rules of machine "${id}", which no process has${suggestion(id, [...machineIds])}`,
         );
 }
 
@@ -274,10 +284,10 @@ function rejectMisspeltEvents(nodes: readonly NodeDefinition[]): void {
       const others = userEvents(machine).filter(
         (name) => !declaredEvents.some(([, one]) => one === name),
       );
-      const meant = closestName(type, others);
-      if (meant !== undefined)
+      const closest = closestName(type, others);
+      if (closest !== undefined)
         throw new UserError(
-          `${address}: the ${kind} ${type} is not an event that machine "${machine.id}" handles; did you mean "${meant}"?`,
+          `${address}: the ${kind} ${type} is not an event that machine "${machine.id}" handles; did you mean "${closest}"?`,
         );
     }
   }

@@ -9,10 +9,10 @@ type Parameters = Readonly<Record<string, unknown>>;
 /** Reads the parameter `lemmas`. In a system without lemmas it is an ordinary parameter. */
 export function lemmaSwitch(
   { name, lemmas }: AnySystem,
-  given: Parameters,
+  provided: Parameters,
 ): { readonly others: Parameters; readonly isOn: boolean } {
-  if (lemmas === undefined) return { others: given, isOn: false };
-  const { lemmas: value = false, ...others } = given;
+  if (lemmas === undefined) return { others: provided, isOn: false };
+  const { lemmas: value = false, ...others } = provided;
   if (![true, false, 'true', 'false'].includes(value as boolean))
     throw new UserError(
       `parameter lemmas of "${name}" is ${formatValue(value)}; it must be true or false`,

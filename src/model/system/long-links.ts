@@ -48,10 +48,10 @@ export function withMessage(link: Link, envelope: RoutedEnvelope): Link {
 export function withoutMessage(link: Link, envelope: RoutedEnvelope): Link {
   const { shared, length } = newestVersion(link);
   const { message } = envelope;
-  const gone = findSpan(shared, message, (one) => one === envelope);
-  if (gone === undefined) throw new Error('invariant broken: the envelope is not in flight');
+  const removed = findSpan(shared, message, (one) => one === envelope);
+  if (removed === undefined) throw new Error('invariant broken: the envelope is not in flight');
   shared.last++;
-  gone.until = shared.last;
+  removed.until = shared.last;
   if (shared.there.get(message)?.stays.length === 1) shared.there.delete(message);
   const after = new SharedLink(shared, length - 1);
   // Compact the shared array before the entries of removed messages become the majority.
@@ -63,27 +63,30 @@ export function findEnvelope(
   link: Link,
   { message, to, from }: Envelope,
 ): RoutedEnvelope | undefined {
-  const isNamed = (one: Envelope): boolean =>
+  const isMatch = (one: Envelope): boolean =>
     one.message === message && one.to === to && one.from === from;
-  const known = sharedLinkOf(link);
-  if (known === undefined || !known.isNewest) return toArray(link).find(isNamed);
-  return findSpan(known.shared, message, isNamed)?.envelope;
+  const sharedLink = sharedLinkOf(link);
+  if (sharedLink === undefined || !sharedLink.isNewest) return toArray(link).find(isMatch);
+  return findSpan(sharedLink.shared, message, isMatch)?.envelope;
 }
 
 /** The oldest span of the message that has not ended and has a matching envelope. */
 function findSpan(
   { there }: SharedSpans,
   message: object,
-  isMeant: (envelope: RoutedEnvelope) => boolean,
+  matches: (envelope: RoutedEnvelope) => boolean,
 ): InFlightSpan | undefined {
-  const same = there.get(message);
-  if (same === undefined) return undefined;
-  const { stays } = same;
-  while (stays[same.first] !== undefined && hasEnded(stays[same.first] as InFlightSpan))
-    same.first++;
-  for (let place = same.first; place < stays.length; place++) {
-    const stay = stays[place] as InFlightSpan;
-    if (!hasEnded(stay) && isMeant(stay.envelope)) return stay;
+  const messageSpans = there.get(message);
+  if (messageSpans === undefined) return undefined;
+  const { stays } = messageSpans;
+  while (
+    stays[messageSpans.first] !== undefined &&
+    hasEnded(stays[messageSpans.first] as InFlightSpan)
+  )
+    messageSpans.first++;
+  for (let index = messageSpans.first; index < stays.length; index++) {
+    const span = stays[index] as InFlightSpan;
+    if (!hasEnded(span) && matches(span.envelope)) return span;
   }
   return undefined;
 }
@@ -98,8 +101,8 @@ export function toArray(link: Link): Link {
 }
 
 function newestVersion(link: Link): SharedLink {
-  const known = sharedLinkOf(link);
-  return known?.isNewest === true ? known : toSharedLink(toArray(link));
+  const sharedLink = sharedLinkOf(link);
+  return sharedLink?.isNewest === true ? sharedLink : toSharedLink(toArray(link));
 }
 
 function toSharedLink(link: Link): SharedLink {
@@ -109,11 +112,11 @@ function toSharedLink(link: Link): SharedLink {
 }
 
 function addSpan({ stays, there, last }: SharedSpans, envelope: RoutedEnvelope): void {
-  const stay = { envelope, from: last, until: Number.POSITIVE_INFINITY };
-  stays.push(stay);
-  const same = there.get(envelope.message);
-  if (same === undefined) there.set(envelope.message, { stays: [stay], first: 0 });
-  else same.stays.push(stay);
+  const span = { envelope, from: last, until: Number.POSITIVE_INFINITY };
+  stays.push(span);
+  const messageSpans = there.get(envelope.message);
+  if (messageSpans === undefined) there.set(envelope.message, { stays: [span], first: 0 });
+  else messageSpans.stays.push(span);
 }
 
 const sharedLinkKey = Symbol('the shared link behind a list');
@@ -151,25 +154,25 @@ class SharedLink implements ProxyHandler<RoutedEnvelope[]> {
 
   get(list: RoutedEnvelope[], key: PropertyKey): unknown {
     if (key === sharedLinkKey) return this;
-    return key === 'length' ? this.length : Reflect.get(this.#filled(list), key);
+    return key === 'length' ? this.length : Reflect.get(this.#fill(list), key);
   }
 
   has(list: RoutedEnvelope[], key: PropertyKey): boolean {
-    return Reflect.has(this.#filled(list), key);
+    return Reflect.has(this.#fill(list), key);
   }
 
   ownKeys(list: RoutedEnvelope[]): (string | symbol)[] {
-    return Reflect.ownKeys(this.#filled(list));
+    return Reflect.ownKeys(this.#fill(list));
   }
 
   getOwnPropertyDescriptor(
     list: RoutedEnvelope[],
     key: PropertyKey,
   ): PropertyDescriptor | undefined {
-    return Reflect.getOwnPropertyDescriptor(this.#filled(list), key);
+    return Reflect.getOwnPropertyDescriptor(this.#fill(list), key);
   }
 
-  #filled(list: RoutedEnvelope[]): RoutedEnvelope[] {
+  #fill(list: RoutedEnvelope[]): RoutedEnvelope[] {
     if (list.length === 0) for (const envelope of this.messages()) list.push(envelope);
     return list;
   }

@@ -8,8 +8,8 @@ export interface ObjectMapper {
 
 /** Creates a function that wraps a view, replacing its objects through `objects`. */
 export function mappedView(objects: ObjectMapper): (view: View) => View {
-  const shown: ViewMapping = { objects, processes: new WeakMap(), down: new Map() };
-  return (view) => new MappedView(view, shown);
+  const mapping: ViewMapping = { objects, processes: new WeakMap(), down: new Map() };
+  return (view) => new MappedView(view, mapping);
 }
 
 interface ViewMapping {
@@ -26,11 +26,11 @@ interface ViewMapping {
  */
 class MappedView implements View {
   readonly #view: View;
-  readonly #shown: ViewMapping;
+  readonly #mapping: ViewMapping;
 
-  constructor(view: View, shown: ViewMapping) {
+  constructor(view: View, mapping: ViewMapping) {
     this.#view = view;
-    this.#shown = shown;
+    this.#mapping = mapping;
   }
 
   get parameters(): View['parameters'] {
@@ -51,15 +51,15 @@ class MappedView implements View {
   }
 
   get inFlight(): View['inFlight'] {
-    return this.#view.inFlight.map((envelope) => this.#shown.objects.of(envelope));
+    return this.#view.inFlight.map((envelope) => this.#mapping.objects.of(envelope));
   }
 
   get observed(): unknown {
-    return this.#shown.objects.of(this.#view.observed);
+    return this.#mapping.objects.of(this.#view.observed);
   }
 
   get history(): View['history'] {
-    return this.#shown.objects.of(this.#view.history);
+    return this.#mapping.objects.of(this.#view.history);
   }
 
   get faults(): View['faults'] {
@@ -76,16 +76,16 @@ class MappedView implements View {
 
   get records(): View['records'] {
     const { records } = this.#view;
-    return (process) => this.#shown.objects.of(records(process));
+    return (process) => this.#mapping.objects.of(records(process));
   }
 
   /** The mapped view of a process. It is cached, so that predicates can compare processes by identity. */
   #process(process: ProcessView): ProcessView {
-    const { objects, processes, down } = this.#shown;
+    const { objects, processes, down } = this.#mapping;
     if (!process.up) {
       const { address, node } = process;
-      const known = down.get(address);
-      if (known !== undefined) return known;
+      const cached = down.get(address);
+      if (cached !== undefined) return cached;
       const one: DownProcess = {
         up: false,
         address,
@@ -97,15 +97,15 @@ class MappedView implements View {
       return one;
     }
     const context = objects.of(process.context) as object;
-    const ofContext = processes.get(context) ?? new Map<string, LiveProcess>();
-    if (ofContext.size === 0) processes.set(context, ofContext);
+    const byAddress = processes.get(context) ?? new Map<string, LiveProcess>();
+    if (byAddress.size === 0) processes.set(context, byAddress);
     const key = `${process.address} ${JSON.stringify(process.value)}`;
-    let shown = ofContext.get(key);
-    if (shown === undefined) {
-      shown = new MappedProcess(process, context as LiveProcess['context']);
-      ofContext.set(key, shown);
+    let mapping = byAddress.get(key);
+    if (mapping === undefined) {
+      mapping = new MappedProcess(process, context as LiveProcess['context']);
+      byAddress.set(key, mapping);
     }
-    return shown;
+    return mapping;
   }
 }
 

@@ -62,8 +62,8 @@ const networkOrders: readonly string[] = ['set', 'duplicating', 'unordered', 'fi
 export function networkSemantics(options: NetworkOptions, system: string): NetworkSemantics {
   rejectUnknownFields(options, networkFields, `the network of "${system}"`);
   const { order = 'unordered', loss = false, duplication = false, reliable = [] } = options;
-  const reject = (what: string): never => {
-    throw new UserError(`system "${system}": ${what}`);
+  const reject = (problem: string): never => {
+    throw new UserError(`system "${system}": ${problem}`);
   };
   if (!networkOrders.includes(order))
     reject(
@@ -72,17 +72,17 @@ export function networkSemantics(options: NetworkOptions, system: string): Netwo
   for (const [key, value] of Object.entries({ loss, duplication }))
     if (typeof value !== 'boolean')
       reject(`the network's ${key} is ${formatValue(value)}; it must be true or false`);
-  const keeps = keepsDelivered({ order });
+  const keepsMessages = keepsDelivered({ order });
   if (order === 'set' && (loss || duplication))
     reject(
       `a set network declares ${loss ? 'loss' : 'duplication'}, which a set implies; leave it out`,
     );
-  if (keeps && duplication)
+  if (keepsMessages && duplication)
     reject(`a ${order} network declares duplication, which it implies; leave it out`);
-  const idle = options.idle ?? (keeps ? 'wait' : 'consume');
+  const idle = options.idle ?? (keepsMessages ? 'wait' : 'consume');
   if (idle !== 'consume' && idle !== 'wait' && idle !== 'disabled')
     reject(`the network's idle is ${JSON.stringify(idle)}; it must be consume, wait or disabled`);
-  if (keeps && idle === 'consume')
+  if (keepsMessages && idle === 'consume')
     reject(`a ${order} network never consumes a message; idle must be wait or disabled`);
   const loses = options.loses ?? 'head';
   if (loses !== 'head' && loses !== 'any')
@@ -166,9 +166,9 @@ export function addToFlight(
   const { target } = envelope;
   const link = flight[lane]?.[target] ?? [];
   if (limit !== Number.POSITIVE_INFINITY) {
-    let present = 0;
-    for (const other of toArray(link)) if (sameEnvelope(other, envelope)) present++;
-    if (present >= limit) return flight;
+    let copyCount = 0;
+    for (const other of toArray(link)) if (sameEnvelope(other, envelope)) copyCount++;
+    if (copyCount >= limit) return flight;
   }
   if (link.length === 0) return withLink(flight, lane, target, [envelope]);
   const longer = isShared(network, link)
@@ -205,8 +205,8 @@ export function findDeliverable(
   position?: number,
 ): RoutedEnvelope | undefined {
   if (position !== undefined || isQueue(network)) {
-    const there = link[position ?? 0];
-    return there !== undefined && sameEnvelope(there, envelope) ? there : undefined;
+    const candidate = link[position ?? 0];
+    return candidate !== undefined && sameEnvelope(candidate, envelope) ? candidate : undefined;
   }
   // Fast path: a driver usually passes the message object itself.
   return (

@@ -16,29 +16,29 @@ export function withPropertyContext<V>(
   property: Property<V>,
   describe: (state: V) => string,
 ): Property<V> {
-  const what = `property "${property.name}"`;
+  const label = `property "${property.name}"`;
   return withPredicates<V, V>(property, {
     ofState: (predicate) => {
-      const evaluate = purePredicate((state: V) => toBoolean(predicate(state), what), what);
+      const evaluate = purePredicate((state: V) => toBoolean(predicate(state), label), label);
       return (state) => {
         try {
           return evaluate(state);
         } catch (error) {
-          throw predicateError(what, error, () => describe(state));
+          throw predicateError(label, error, () => describe(state));
         }
       };
     },
     ofStep: (predicate) => {
-      const ask = purePredicate(
-        (before: V, after: V) => toBoolean(predicate(before, after), what),
-        what,
+      const callback = purePredicate(
+        (before: V, after: V) => toBoolean(predicate(before, after), label),
+        label,
       );
       return (before, after) => {
         try {
-          return ask(before, after);
+          return callback(before, after);
         } catch (error) {
           throw predicateError(
-            what,
+            label,
             error,
             () => `${describe(before)}, and then ${describe(after)}`,
           );
@@ -51,44 +51,44 @@ export function withPropertyContext<V>(
 /** Adds purity checks and error context to a `constraint` or `boundary`. A result of undefined admits the state. */
 export function pureBound<V>(
   bound: (state: V, parameters?: unknown) => boolean,
-  what: string,
+  label: string,
   describe: (state: V) => string,
 ): (state: V, parameters?: unknown) => boolean {
   const evaluate = purePredicate((state: V, parameters: unknown) => {
     const result = bound(state, parameters);
-    toBoolean(result, what);
+    toBoolean(result, label);
     return result !== false;
-  }, what);
+  }, label);
   return withErrorContext(
-    what,
+    label,
     (state: V, parameters?: unknown) => evaluate(state, parameters),
     describe,
   );
 }
 
-/** Wraps a function of a state, so that its errors mention the function's description (`what`) and the state. */
+/** Wraps a function of a state, so that its errors mention the function's description (`label`) and the state. */
 export function withErrorContext<V, T, A extends readonly unknown[]>(
-  what: string,
-  ask: (state: V, ...more: A) => T,
+  label: string,
+  callback: (state: V, ...rest: A) => T,
   describe: (state: V) => string,
-): (state: V, ...more: A) => T {
-  return (state, ...more) => {
+): (state: V, ...rest: A) => T {
+  return (state, ...rest) => {
     try {
-      return ask(state, ...more);
+      return callback(state, ...rest);
     } catch (error) {
-      throw predicateError(what, error, () => describe(state));
+      throw predicateError(label, error, () => describe(state));
     }
   };
 }
 
-function predicateError(what: string, error: unknown, where: () => string): unknown {
+function predicateError(label: string, error: unknown, describeLocation: () => string): unknown {
   if (isUserError(error)) return error;
   if (isMutationError(error))
     return new StateError(
-      `${what} mutates the state that it reads, for instance by sort or push; copy first, [...list].sort(); it did so where ${where()}`,
+      `${label} mutates the state that it reads, for instance by sort or push; copy first, [...list].sort(); it did so where ${describeLocation()}`,
     );
   const reason = error instanceof Error ? error.message.split('\n')[0] : String(error);
-  return new StateError(`${what} threw "${reason}" where ${where()}`);
+  return new StateError(`${label} threw "${reason}" where ${describeLocation()}`);
 }
 
 /** Describes the processes of a state, for example `store is in open {"n":1}, and p1 is down`. */

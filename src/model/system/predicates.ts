@@ -18,31 +18,31 @@ export function withPredicates<V, W>(
   { ofState, ofStep }: PredicateRewriting<V, W>,
 ): Property<W> {
   const rewritten = new Map<(state: V) => boolean, (state: W) => boolean>();
-  const of = (predicate: (state: V) => boolean): ((state: W) => boolean) => {
-    const known = rewritten.get(predicate) ?? ofState(predicate);
-    rewritten.set(predicate, known);
-    return known;
+  const rewrite = (predicate: (state: V) => boolean): ((state: W) => boolean) => {
+    const result = rewritten.get(predicate) ?? ofState(predicate);
+    rewritten.set(predicate, result);
+    return result;
   };
   const { premise, ...rest } = property;
-  const common = premise === undefined ? {} : { premise: of(premise) };
+  const premiseField = premise === undefined ? {} : { premise: rewrite(premise) };
   switch (rest.kind) {
     case 'invariant':
     case 'reachable':
-      return { ...rest, ...common, holds: of(rest.holds) };
+      return { ...rest, ...premiseField, holds: rewrite(rest.holds) };
     case 'transition':
-      return { ...rest, ...common, allows: ofStep(rest.allows) };
+      return { ...rest, ...premiseField, allows: ofStep(rest.allows) };
     case 'alwaysPossible': {
       const { from, ...others } = rest;
-      const begins = from === undefined ? {} : { from: of(from) };
-      return { ...others, ...common, ...begins, goal: of(others.goal) };
+      const fromField = from === undefined ? {} : { from: rewrite(from) };
+      return { ...others, ...premiseField, ...fromField, goal: rewrite(others.goal) };
     }
     case 'eventually':
     case 'infinitelyOften':
     case 'eventuallyAlways':
-      return { ...rest, ...common, goal: of(rest.goal) };
+      return { ...rest, ...premiseField, goal: rewrite(rest.goal) };
     case 'leadsTo':
-      return { ...rest, ...common, from: of(rest.from), to: of(rest.to) };
+      return { ...rest, ...premiseField, from: rewrite(rest.from), to: rewrite(rest.to) };
     case 'linearizable':
-      return { ...rest, ...common };
+      return { ...rest, ...premiseField };
   }
 }

@@ -41,29 +41,31 @@ export function validateProperty(property: unknown, system: string): void {
     throw new UserError(
       `system "${system}": the name of a property is ${formatValue(name)}; write ${kind}('its name', predicate)`,
     );
-  const own = predicateFields[kind] ?? {};
-  const what = `property "${name}" of "${system}"`;
-  const known = Object.fromEntries(Object.keys(own).map((key) => [key, true] as const));
-  rejectUnknownFields(property, { ...commonFields, ...known }, what);
-  if (claimedUnder !== undefined) validateClaim(claimedUnder, `claimedUnder of ${what}`);
-  for (const [key, needed] of Object.entries({ ...own, premise: 'may' }))
-    if (needed === 'must' || rest[key] !== undefined)
-      validateReturnsValue(rest[key], `${what}: ${key === 'holds' ? 'the predicate' : key}`);
+  const kindFields = predicateFields[kind] ?? {};
+  const label = `property "${name}" of "${system}"`;
+  const validFields = Object.fromEntries(
+    Object.keys(kindFields).map((key) => [key, true] as const),
+  );
+  rejectUnknownFields(property, { ...commonFields, ...validFields }, label);
+  if (claimedUnder !== undefined) validateClaim(claimedUnder, `claimedUnder of ${label}`);
+  for (const [key, requirement] of Object.entries({ ...kindFields, premise: 'may' }))
+    if (requirement === 'must' || rest[key] !== undefined)
+      validateReturnsValue(rest[key], `${label}: ${key === 'holds' ? 'the predicate' : key}`);
 }
 
 /**
  * Validates `claimedUnder`. With a misspelt timing the property would never be checked, and the verdict would be
  * `holds`.
  */
-function validateClaim(given: unknown, what: string): void {
-  rejectUnknownFields(given, { timing: true, faults: true }, what);
-  const { timing, faults } = given as Readonly<Record<string, unknown>>;
+function validateClaim(claim: unknown, label: string): void {
+  rejectUnknownFields(claim, { timing: true, faults: true }, label);
+  const { timing, faults } = claim as Readonly<Record<string, unknown>>;
   if (timing !== undefined && !timings.includes(timing as string))
     throw new UserError(
-      `${what}: timing is ${formatValue(timing)}${suggestion(String(timing), timings)}`,
+      `${label}: timing is ${formatValue(timing)}${suggestion(String(timing), timings)}`,
     );
   if (faults !== undefined && faults !== 'none')
     throw new UserError(
-      `${what}: faults is ${formatValue(faults)}; it must be "none", or left out`,
+      `${label}: faults is ${formatValue(faults)}; it must be "none", or left out`,
     );
 }

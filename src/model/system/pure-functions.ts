@@ -10,12 +10,12 @@ import type { AnySystem, Observer } from './system.ts';
 export function pureObserver({ name, observe }: AnySystem): Observer<unknown> | undefined {
   if (observe === undefined) return undefined;
   const { initial, on } = observe as Observer<unknown>;
-  const words = {
+  const labels = {
     what: `the observer of "${name}"`,
     name: 'observed',
     hint: 'return a new value: on: (seen, { name }) => ({ ...seen, [name]: true })',
   };
-  const observed = withPurityCheck(on, words);
+  const observed = withPurityCheck(on, labels);
   if (isMarkedReadOnly(on)) return { initial, on: observed };
   return { initial, on: (before, mark) => observed(before, deepCopy(mark)) };
 }
@@ -23,19 +23,19 @@ export function pureObserver({ name, observe }: AnySystem): Observer<unknown> | 
 export function withPureRecovery(process: Process, address: Address): Process {
   const { recover } = process;
   if (recover === undefined) return process;
-  const words = {
+  const labels = {
     what: `recover of ${address}`,
     name: 'the input',
     hint: 'derive the input only from the records, and do not mutate them',
   };
-  return { ...process, recover: withPurityCheck(recover, words) };
+  return { ...process, recover: withPurityCheck(recover, labels) };
 }
 
 interface BoundedSystem {
   readonly name: string;
   /** The bounds of a transition system also receive the parameters. */
-  readonly constraint?: (...given: never[]) => boolean;
-  readonly boundary?: (...given: never[]) => boolean;
+  readonly constraint?: (...args: never[]) => boolean;
+  readonly boundary?: (...args: never[]) => boolean;
 }
 
 /** The system with purity checks on `constraint` and `boundary`. */
@@ -43,10 +43,10 @@ export function withPureBounds<V, S extends BoundedSystem>(
   system: S,
   describe: (state: V) => string,
 ): S {
-  const bounds = (['constraint', 'boundary'] as const).flatMap((which) => {
-    const bound = system[which] as ((state: V, parameters?: unknown) => boolean) | undefined;
+  const bounds = (['constraint', 'boundary'] as const).flatMap((field) => {
+    const bound = system[field] as ((state: V, parameters?: unknown) => boolean) | undefined;
     if (bound === undefined) return [];
-    return [[which, pureBound(bound, `the ${which} of "${system.name}"`, describe)] as const];
+    return [[field, pureBound(bound, `the ${field} of "${system.name}"`, describe)] as const];
   });
   return bounds.length === 0 ? system : { ...system, ...Object.fromEntries(bounds) };
 }

@@ -14,18 +14,18 @@ export interface DisabledRules {
 }
 
 /** Reads `disable`: names of rules, separated by commas. In a system without rules it is an ordinary parameter. */
-export function disabledRules({ name, rules }: AnySystem, given: Parameters): DisabledRules {
-  if (rules === undefined) return { others: given, names: [], variations: [] };
-  const { disable = '', ...others } = given;
-  const known = Object.keys(rules);
+export function disabledRules({ name, rules }: AnySystem, provided: Parameters): DisabledRules {
+  if (rules === undefined) return { others: provided, names: [], variations: [] };
+  const { disable = '', ...others } = provided;
+  const ruleNames = Object.keys(rules);
   if (typeof disable !== 'string')
     throw new UserError(
-      `parameter disable of "${name}" is ${formatValue(disable)}; it must be names of rules, such as "${known[0]}"`,
+      `parameter disable of "${name}" is ${formatValue(disable)}; it must be names of rules, such as "${ruleNames[0]}"`,
     );
   const requested = disable.split(/[\s,]+/).filter((rule) => rule !== '');
   for (const rule of requested)
-    if (!known.includes(rule))
-      throw new UserError(`"${name}" has no rule "${rule}"${suggestion(rule, known)}`);
-  const names = known.filter((rule) => requested.includes(rule));
+    if (!ruleNames.includes(rule))
+      throw new UserError(`"${name}" has no rule "${rule}"${suggestion(rule, ruleNames)}`);
+  const names = ruleNames.filter((rule) => requested.includes(rule));
   return { others, names, variations: names.map((rule) => rules[rule]?.disabled ?? {}) };
 }

@@ -77,11 +77,11 @@ export const timedKeys: readonly string[] = [
 ];
 
 /** Rejects unknown bounds. Whether the bounds fit the timing is validated later. */
-export function validateBoundNames(given: unknown, what: string): void {
-  const known = [...numericBounds, ...booleanBounds, ...timedKeys].map(
+export function validateBoundNames(provided: unknown, label: string): void {
+  const validBounds = [...numericBounds, ...booleanBounds, ...timedKeys].map(
     (key) => [key, true] as const,
   );
-  rejectUnknownFields(given, Object.fromEntries(known), what);
+  rejectUnknownFields(provided, Object.fromEntries(validBounds), label);
 }
 
 /**
@@ -89,20 +89,20 @@ export function validateBoundNames(given: unknown, what: string): void {
  * illegal bound, or a bound that is given and has a meaning only under timed timing.
  */
 export function fullScope(
-  given: Readonly<Record<string, unknown>>,
+  provided: Readonly<Record<string, unknown>>,
   defaults: Scope,
   network: NetworkSemantics,
 ): FullScope {
-  const known = [...numericBounds, ...booleanBounds] as readonly string[];
+  const validBounds = [...numericBounds, ...booleanBounds] as readonly string[];
   const chosen: Record<string, unknown> = { ...defaults };
-  for (const [key, value] of Object.entries(given)) {
+  for (const [key, value] of Object.entries(provided)) {
     if (timedKeys.includes(key) && value !== undefined)
       throw new UserError(
         `the scope's ${key} is a time bound, which requires timed timing; use timed timing, or leave it out`,
       );
-    if (!known.includes(key) && !timedKeys.includes(key))
+    if (!validBounds.includes(key) && !timedKeys.includes(key))
       throw new UserError(
-        `a scope has no bound "${key}"${suggestion(key, [...known, ...timedKeys])}`,
+        `a scope has no bound "${key}"${suggestion(key, [...validBounds, ...timedKeys])}`,
       );
     if (value !== undefined) chosen[key] = value;
   }

@@ -84,42 +84,43 @@ type UnvalidatedOptions = Readonly<Record<string, unknown>>;
 /** Validates the options of `defineSystem`. */
 export function validateSystemDefinition(options: unknown): void {
   validateName(options, 'defineSystem', 'payment');
-  const given = options as UnvalidatedOptions;
-  const system = `system "${String(given.name)}"`;
-  rejectUnknownFields(given, knownFields.system, system);
-  if (typeof given.nodes === 'object' && given.nodes !== null)
+  const definition = options as UnvalidatedOptions;
+  const system = `system "${String(definition.name)}"`;
+  rejectUnknownFields(definition, knownFields.system, system);
+  if (typeof definition.nodes === 'object' && definition.nodes !== null)
     throw new UserError(
       `${system}: nodes is an object; it must be a function that returns one, nodes: () => ({ ... })`,
     );
-  validateReturnsValue(given.nodes, `${system}: nodes`);
-  validateParts(given, system);
+  validateReturnsValue(definition.nodes, `${system}: nodes`);
+  validateParts(definition, system);
 }
 
 /** Validates the changes given to `variant`. */
-export function validateVariation(given: unknown, called: string): void {
-  const what = `variant "${called}"`;
+export function validateVariation(definition: unknown, variantName: string): void {
+  const label = `variant "${variantName}"`;
   const { kind: _, variations: __, nodes: ___, name: ____, ...fields } = knownFields.system;
-  rejectUnknownFields(given, { ...knownFields.variation, ...fields }, what);
-  validateParts(given as UnvalidatedOptions, what);
+  rejectUnknownFields(definition, { ...knownFields.variation, ...fields }, label);
+  validateParts(definition as UnvalidatedOptions, label);
 }
 
 /** Validates the options of `defineTransitionSystem`. */
 export function validateTransitionSystem(options: unknown): void {
   validateName(options, 'defineTransitionSystem', 'counter');
-  const given = options as UnvalidatedOptions;
-  const system = `system "${String(given.name)}"`;
-  rejectUnknownFields(given, knownFields.transitionSystem, system);
-  for (const key of ['initial', 'next']) validateReturnsValue(given[key], `${system}: ${key}`);
-  if (given.describe !== undefined) validateReturnsValue(given.describe, `${system}: describe`);
-  if (given.symmetry !== undefined)
-    rejectUnknownFields(given.symmetry, knownFields.symmetry, `the symmetry of ${system}`);
-  validateParameterSpecs(given, system);
+  const definition = options as UnvalidatedOptions;
+  const system = `system "${String(definition.name)}"`;
+  rejectUnknownFields(definition, knownFields.transitionSystem, system);
+  for (const key of ['initial', 'next']) validateReturnsValue(definition[key], `${system}: ${key}`);
+  if (definition.describe !== undefined)
+    validateReturnsValue(definition.describe, `${system}: describe`);
+  if (definition.symmetry !== undefined)
+    rejectUnknownFields(definition.symmetry, knownFields.symmetry, `the symmetry of ${system}`);
+  validateParameterSpecs(definition, system);
 }
 
-function validateName(options: unknown, by: string, example: string): void {
+function validateName(options: unknown, caller: string, example: string): void {
   if (typeof options !== 'object' || options === null)
     throw new UserError(
-      `${by} was given ${formatValue(options)}; it takes an object, ${by}({ name: '${example}', ... })`,
+      `${caller} was given ${formatValue(options)}; it takes an object, ${caller}({ name: '${example}', ... })`,
     );
   const { name } = options as UnvalidatedOptions;
   if (typeof name !== 'string' || name === '')
@@ -129,74 +130,79 @@ function validateName(options: unknown, by: string, example: string): void {
 }
 
 /** Validates the fields that systems and variants share. */
-function validateParts(given: UnvalidatedOptions, what: string): void {
+function validateParts(definition: UnvalidatedOptions, label: string): void {
   for (const key of ['starts', 'symmetry', 'constraint', 'boundary', 'settled', 'primaries'])
-    if (given[key] !== undefined) validateReturnsValue(given[key], `${what}: ${key}`);
-  if (given.undecided !== undefined) validateSynchronous(given.undecided, `${what}: undecided`);
-  if (given.blocked !== undefined) validateSynchronous(given.blocked, `${what}: blocked`);
-  if (given.timing !== undefined && !timings.includes(given.timing as string))
+    if (definition[key] !== undefined) validateReturnsValue(definition[key], `${label}: ${key}`);
+  if (definition.undecided !== undefined)
+    validateSynchronous(definition.undecided, `${label}: undecided`);
+  if (definition.blocked !== undefined)
+    validateSynchronous(definition.blocked, `${label}: blocked`);
+  if (definition.timing !== undefined && !timings.includes(definition.timing as string))
     throw new UserError(
-      `${what}: timing is ${formatValue(given.timing)}${suggestion(String(given.timing), timings)}`,
+      `${label}: timing is ${formatValue(definition.timing)}${suggestion(String(definition.timing), timings)}`,
     );
-  if (given.scope !== undefined) validateBoundNames(given.scope, `the scope of ${what}`);
-  if (given.observe !== undefined) {
-    rejectUnknownFields(given.observe, knownFields.observer, `the observer of ${what}`);
-    validateReturnsValue((given.observe as UnvalidatedOptions).on, `${what}: on of the observer`);
+  if (definition.scope !== undefined) validateBoundNames(definition.scope, `the scope of ${label}`);
+  if (definition.observe !== undefined) {
+    rejectUnknownFields(definition.observe, knownFields.observer, `the observer of ${label}`);
+    validateReturnsValue(
+      (definition.observe as UnvalidatedOptions).on,
+      `${label}: on of the observer`,
+    );
   }
-  if (given.display !== undefined)
-    rejectUnknownFields(given.display, knownFields.display, `the display of ${what}`);
-  if (given.fuzz !== undefined)
+  if (definition.display !== undefined)
+    rejectUnknownFields(definition.display, knownFields.display, `the display of ${label}`);
+  if (definition.fuzz !== undefined)
     rejectUnknownFields(
-      given.fuzz,
+      definition.fuzz,
       { parameters: true, order: true, excludedFaults: true },
-      `fuzz of ${what}`,
+      `fuzz of ${label}`,
     );
-  const named = [
-    ['rule', given.rules, knownFields.rule],
-    ['span', given.spans, knownFields.span],
-    ['ratio', given.ratios, knownFields.ratio],
-    ['scenario', given.scenarios, knownFields.scenario],
+  const namedParts = [
+    ['rule', definition.rules, knownFields.rule],
+    ['span', definition.spans, knownFields.span],
+    ['ratio', definition.ratios, knownFields.ratio],
+    ['scenario', definition.scenarios, knownFields.scenario],
   ] as const;
-  for (const [kind, all, fields] of named) {
+  for (const [kind, all, fields] of namedParts) {
     if (Array.isArray(all))
       throw new UserError(
-        `the ${kind}s of ${what} are a list; write them by name: ${kind}s: { NAME: { ... } }`,
+        `the ${kind}s of ${label} are a list; write them by name: ${kind}s: { NAME: { ... } }`,
       );
     for (const [name, one] of Object.entries(all ?? {}))
-      rejectUnknownFields(one, fields, `${kind} "${name}" of ${what}`);
+      rejectUnknownFields(one, fields, `${kind} "${name}" of ${label}`);
   }
-  for (const [name, rule] of Object.entries(given.rules ?? {})) {
+  for (const [name, rule] of Object.entries(definition.rules ?? {})) {
     const changes = { provide: true, patch: true, recover: true } as const;
     rejectUnknownFields(
       (rule as UnvalidatedOptions).disabled,
       changes,
-      `disabled of rule "${name}" of ${what}`,
+      `disabled of rule "${name}" of ${label}`,
     );
   }
-  if (given.rules !== undefined && Object.hasOwn(given.parameters ?? {}, 'disable'))
-    throw new UserError(`${what} has rules, so "disable" is reserved; rename that parameter`);
-  if (given.lemmas !== undefined && !Array.isArray(given.lemmas))
+  if (definition.rules !== undefined && Object.hasOwn(definition.parameters ?? {}, 'disable'))
+    throw new UserError(`${label} has rules, so "disable" is reserved; rename that parameter`);
+  if (definition.lemmas !== undefined && !Array.isArray(definition.lemmas))
     throw new UserError(
-      `${what}: lemmas is ${formatValue(given.lemmas)}; it must be a list, such as [invariant('its name', predicate)]`,
+      `${label}: lemmas is ${formatValue(definition.lemmas)}; it must be a list, such as [invariant('its name', predicate)]`,
     );
-  if (given.observeForLemmas !== undefined && given.observe === undefined)
-    throw new UserError(`${what} has observeForLemmas, which extends its observer; add observe`);
-  if (given.observeForLemmas !== undefined)
-    validateReturnsValue(given.observeForLemmas, `${what}: observeForLemmas`);
-  if (given.lemmas !== undefined && Object.hasOwn(given.parameters ?? {}, 'lemmas'))
-    throw new UserError(`${what} has lemmas, so "lemmas" is reserved; rename that parameter`);
-  validateParameterSpecs(given, what);
+  if (definition.observeForLemmas !== undefined && definition.observe === undefined)
+    throw new UserError(`${label} has observeForLemmas, which extends its observer; add observe`);
+  if (definition.observeForLemmas !== undefined)
+    validateReturnsValue(definition.observeForLemmas, `${label}: observeForLemmas`);
+  if (definition.lemmas !== undefined && Object.hasOwn(definition.parameters ?? {}, 'lemmas'))
+    throw new UserError(`${label} has lemmas, so "lemmas" is reserved; rename that parameter`);
+  validateParameterSpecs(definition, label);
 }
 
-function validateParameterSpecs({ parameters }: UnvalidatedOptions, what: string): void {
+function validateParameterSpecs({ parameters }: UnvalidatedOptions, label: string): void {
   for (const [name, spec] of Object.entries(parameters ?? {})) {
-    const of = `parameter ${name} of ${what}`;
+    const parameterLabel = `parameter ${name} of ${label}`;
     if (['number', 'string', 'boolean'].includes(typeof spec)) continue;
-    rejectUnknownFields(spec, knownFields.parameter, of);
+    rejectUnknownFields(spec, knownFields.parameter, parameterLabel);
     const { default: value } = spec as UnvalidatedOptions;
     if (!['number', 'string', 'boolean'].includes(typeof value))
       throw new UserError(
-        `the default of ${of} is ${formatValue(value)}; it must be a number, a string or a boolean`,
+        `the default of ${parameterLabel} is ${formatValue(value)}; it must be a number, a string or a boolean`,
       );
   }
 }

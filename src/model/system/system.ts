@@ -162,7 +162,7 @@ export interface Variation {
    * `check` command searches all of them.
    */
   readonly configurations?: (
-    given: Readonly<Record<string, unknown>>,
+    provided: Readonly<Record<string, unknown>>,
   ) => readonly Readonly<Record<string, ParameterValue>>[];
 }
 
@@ -234,8 +234,8 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
       >
     >,
 ): System<P, N, O> {
-  const called = `${system.name}/${name}`;
-  validateVariation(variation, called);
+  const variantName = `${system.name}/${name}`;
+  validateVariation(variation, variantName);
   const { provide, patch, recover, parameters, configurations, properties, ...changed } = variation;
   const rules: Variation = {
     ...(provide && { provide }),
@@ -248,10 +248,10 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
     ...system,
     ...changed,
     properties:
-      properties === undefined ? system.properties : resolveProperties(properties, called),
+      properties === undefined ? system.properties : resolveProperties(properties, variantName),
     // A variant with other properties drops the lemmas, which were written for the original ones.
     ...(properties !== undefined && system.lemmas !== undefined && { lemmas: [] }),
-    name: called,
+    name: variantName,
     variations: [...system.variations, rules],
   };
 }
@@ -292,11 +292,11 @@ function rejectUnknownRules(
   provide: NonNullable<Variation['provide']>[string],
 ): void {
   for (const kind of ['guards', 'actions', 'delays'] as const) {
-    const known = Object.keys(implementations[kind]);
+    const validNames = Object.keys(implementations[kind]);
     for (const name of Object.keys(provide[kind] ?? {}))
-      if (!known.includes(name))
+      if (!validNames.includes(name))
         throw new UserError(
-          `a variant changes "${name}", which is not among the ${kind} of machine "${id}"${suggestion(name, known)}`,
+          `a variant changes "${name}", which is not among the ${kind} of machine "${id}"${suggestion(name, validNames)}`,
         );
   }
 }

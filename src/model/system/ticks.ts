@@ -17,20 +17,20 @@ export interface TickRange {
 
 /**
  * The bounds of a distribution in ticks. Exponential, log-normal and Pareto distributions have no upper bound. Throws a
- * {@link UserError} that names `what` if a bound is not a whole number of ticks.
+ * {@link UserError} that names `label` if a bound is not a whole number of ticks.
  */
-export function toTickRange(distribution: Distribution, tickMs: number, what: string): TickRange {
+export function toTickRange(distribution: Distribution, tickMs: number, label: string): TickRange {
   const tick = toMicroseconds(tickMs);
   const toTicks = (ms: number): number => {
     const ticks = toMicroseconds(ms) / tick;
     if (Number.isInteger(ticks)) return ticks;
-    const shorter = greatestCommonDivisor(tick, toMicroseconds(ms)) / 1000;
+    const shorterTickMs = greatestCommonDivisor(tick, toMicroseconds(ms)) / 1000;
     throw new UserError(
-      `${what} is ${describeDistribution(distribution)}, which is not a whole number of ticks of ${tickMs} ms; a tick of ${shorter} ms would work (scope tickMs=${shorter})`,
+      `${label} is ${describeDistribution(distribution)}, which is not a whole number of ticks of ${tickMs} ms; a tick of ${shorterTickMs} ms would work (scope tickMs=${shorterTickMs})`,
     );
   };
-  const [least, most] = boundsOf(distribution);
-  return { min: toTicks(least), max: most === Infinity ? Infinity : toTicks(most) };
+  const [minMs, maxMs] = boundsOf(distribution);
+  return { min: toTicks(minMs), max: maxMs === Infinity ? Infinity : toTicks(maxMs) };
 }
 
 /** The minimum and maximum of a distribution, in ms. An empirical one is bounded by its samples. */
@@ -58,20 +58,20 @@ function boundsOf(distribution: Distribution): readonly [least: number, most: nu
  * context are not known before they are armed.
  */
 export function longestTick(nodes: readonly NodeDefinition[]): number {
-  let common = 0;
+  let divisor = 0;
   const note = (ms: number): void => {
-    common = greatestCommonDivisor(common, toMicroseconds(ms));
+    divisor = greatestCommonDivisor(divisor, toMicroseconds(ms));
   };
   for (const { processes, families } of nodes)
     for (const { process } of [...processes, ...families.values()]) {
-      const given = process.delays ?? {};
-      for (const distribution of Object.values(given))
+      const processDelays = process.delays ?? {};
+      for (const distribution of Object.values(processDelays))
         if (typeof distribution === 'object') visitBounds(distribution, note);
       for (const { after } of process.choices ?? [])
         if (after !== undefined) visitBounds(after, note);
-      for (const ms of numericDelaysOf(process.machine, Object.keys(given))) note(ms);
+      for (const ms of numericDelaysOf(process.machine, Object.keys(processDelays))) note(ms);
     }
-  return common === 0 ? 1 : common / 1000;
+  return divisor === 0 ? 1 : divisor / 1000;
 }
 
 function visitBounds(distribution: Distribution, note: (ms: number) => void): void {

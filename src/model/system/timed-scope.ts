@@ -29,15 +29,16 @@ export interface TimingScope {
 /** The scope of a check. Throws a {@link UserError} for an illegal or misplaced bound. */
 export function scopeUnder(
   timing: Timing,
-  given: Readonly<Record<string, unknown>>,
+  provided: Readonly<Record<string, unknown>>,
   instance: Instance,
 ): TimingScope {
   const { system, network } = instance;
   const defaults = system.scope ?? {};
-  if (timing !== 'timed') return { scope: fullScope(given, defaults, network), bounds: undefined };
-  const untimed = Object.entries(given).filter(([key]) => !timedKeys.includes(key));
+  if (timing !== 'timed')
+    return { scope: fullScope(provided, defaults, network), bounds: undefined };
+  const untimed = Object.entries(provided).filter(([key]) => !timedKeys.includes(key));
   const scope = fullScope(Object.fromEntries(untimed), defaults, network);
-  const bounds = timedBounds({ ...defaults, ...withoutUndefined(given) }, instance);
+  const bounds = timedBounds({ ...defaults, ...withoutUndefined(provided) }, instance);
   const { tickMs, drift, skew, ticks } = bounds;
   const timed: FullScope = {
     ...scope,
@@ -62,8 +63,8 @@ function timedBounds(chosen: Readonly<Record<string, unknown>>, { nodes }: Insta
   };
 }
 
-function rejectBound(key: string, value: unknown, legal: string): never {
-  throw new UserError(`the scope's ${key} is ${JSON.stringify(value)}; it must be ${legal}`);
+function rejectBound(key: string, value: unknown, expected: string): never {
+  throw new UserError(`the scope's ${key} is ${JSON.stringify(value)}; it must be ${expected}`);
 }
 
 function parseNumber(value: unknown): number {
@@ -87,23 +88,25 @@ function parseInteger(key: string, value: unknown): number {
 }
 
 function parseRange(key: string, value: unknown): TickRange {
-  const legal = 'whole ticks: 2, "1..3" or "1.." (no longest)';
+  const expected = 'whole ticks: 2, "1..3" or "1.." (no longest)';
   const parts = /^(\d+)(\.\.(\d*))?$/.exec(String(value).trim());
-  if (parts === null) return rejectBound(key, value, legal);
-  const [, least = '', range, most = ''] = parts;
-  const min = Number(least);
-  const max = range === undefined ? min : most === '' ? Infinity : Number(most);
+  if (parts === null) return rejectBound(key, value, expected);
+  const [, minText = '', range, maxText = ''] = parts;
+  const min = Number(minText);
+  const max = range === undefined ? min : maxText === '' ? Infinity : Number(maxText);
   return max < min
-    ? rejectBound(key, value, `${legal}, with the maximum at least the minimum`)
+    ? rejectBound(key, value, `${expected}, with the maximum at least the minimum`)
     : { min, max };
 }
 
 function parseDrift(value: unknown): TimedBounds['drift'] {
-  const legal = 'a fraction below 1 such as "1/10", or 0 for perfect clocks';
+  const expected = 'a fraction below 1 such as "1/10", or 0 for perfect clocks';
   const parts = /^(\d+)(?:\/(\d+))?$/.exec(String(value).trim());
   const numerator = Number(parts?.[1] ?? Number.NaN);
   const denominator = Number(parts?.[2] ?? 1);
-  return numerator < denominator ? { numerator, denominator } : rejectBound('drift', value, legal);
+  return numerator < denominator
+    ? { numerator, denominator }
+    : rejectBound('drift', value, expected);
 }
 
 function formatRange({ min, max }: TickRange): string {
@@ -111,6 +114,6 @@ function formatRange({ min, max }: TickRange): string {
   return `${min}..${max === Infinity ? '' : max}`;
 }
 
-function withoutUndefined(given: Readonly<Record<string, unknown>>): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+function withoutUndefined(provided: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(provided).filter(([, value]) => value !== undefined));
 }

@@ -98,31 +98,31 @@ export function defineTransitionSystem<
  */
 export function withPurityChecks(system: AnyTransitionSystem): AnyTransitionSystem {
   const { name, initial, next, properties } = system;
-  const words = (what: string) => ({
-    what: `${what} of "${name}"`,
+  const labelsFor = (subject: string) => ({
+    what: `${subject} of "${name}"`,
     name: 'its answer',
     hint: 'derive new states only from the given one: { ...state, count: state.count + 1 }',
   });
   const successors = withPurityCheck(
     (state: unknown, parameters: ParameterValues<ParameterSpecs>) => {
-      const given = next(deepFreeze(state), parameters);
+      const result = next(deepFreeze(state), parameters);
       // An array is not frozen here: most successors are already known, and the search freezes the ones that it stores.
-      if (Array.isArray(given)) return given as readonly Successor<unknown>[];
+      if (Array.isArray(result)) return result as readonly Successor<unknown>[];
       const all: Successor<unknown>[] = [];
       // Frozen one by one, since a generator may reuse a state that it has yielded.
-      for (const successor of given) {
+      for (const successor of result) {
         deepFreeze(successor.state);
         all.push(successor);
       }
       return all;
     },
-    words('next'),
+    labelsFor('next'),
   );
   return {
     ...withPureBounds(system, describeData),
     initial: withPurityCheck(
       (parameters: ParameterValues<ParameterSpecs>) => deepFreeze(initial(parameters)),
-      words('initial'),
+      labelsFor('initial'),
     ),
     next: withErrorContext(`next of "${name}"`, successors, describeData),
     // The interning table needs no size limit, since a search stores all states anyway.

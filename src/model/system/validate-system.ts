@@ -3,16 +3,16 @@ import { UserError } from '../data/errors.ts';
 import { formatValue } from '../data/fields.ts';
 
 /** Throws a {@link UserError} unless this is a system of machines, or, if `canBeAbstract`, an abstract one. */
-export function validateSystem(given: unknown, canBeAbstract = false): void {
-  const { kind, name, system, nodes } = (given ?? {}) as Readonly<Record<string, unknown>>;
+export function validateSystem(value: unknown, canBeAbstract = false): void {
+  const { kind, name, system, nodes } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === 'system' || (canBeAbstract && kind === 'transition-system')) return;
   if (kind === 'transition-system')
     throw new UserError(
       `"${name}" is an abstract system, which has no nodes, runs or run files; \`check\` takes it`,
     );
-  if (typeof given === 'string')
+  if (typeof value === 'string')
     throw new UserError(
-      `the system is the string ${formatValue(given)}; if it is the name of a built-in system, write builtInSystem(${formatValue(given)}), from counterpoint/patterns`,
+      `the system is the string ${formatValue(value)}; if it is the name of a built-in system, write builtInSystem(${formatValue(value)}), from counterpoint/patterns`,
     );
   if (system !== undefined)
     throw new UserError(
@@ -20,5 +20,5 @@ export function validateSystem(given: unknown, canBeAbstract = false): void {
     );
   if (nodes !== undefined)
     throw new UserError('the system is a plain object; write defineSystem({ .. }) around it');
-  throw new UserError(`the system is ${formatValue(given)}; it must be what defineSystem returns`);
+  throw new UserError(`the system is ${formatValue(value)}; it must be what defineSystem returns`);
 }

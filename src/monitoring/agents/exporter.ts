@@ -48,13 +48,13 @@ type ExporterEvent = Marked & { readonly now: number };
 export function defineExporter(node: string, buckets: readonly number[] = defaultBuckets) {
   const target = targetLabels(node);
 
-  const counted = (
+  const applyIncrements = (
     counters: ExporterContext['counters'],
     increments: readonly Increment[],
   ): ExporterContext['counters'] => {
     const next: Record<string, Metric> = { ...counters };
-    for (const { metric, labels: own, by } of increments) {
-      const labels = { ...target, ...own, [metricName]: metric };
+    for (const { metric, labels: metricLabels, by } of increments) {
+      const labels = { ...target, ...metricLabels, [metricName]: metric };
       const key = labelsKey(labels);
       next[key] = { labels, value: (next[key]?.value ?? 0) + by };
     }
@@ -63,20 +63,22 @@ export function defineExporter(node: string, buckets: readonly number[] = defaul
 
   const recordMark = ({ counters, open }: ExporterContext, { now, ...event }: ExporterEvent) => {
     const mark: ObservedMark = { ...event, process: event.from };
-    const meaning = classifyMark(mark);
-    if (meaning.type === 'counts')
-      return { counters: counted(counters, [{ metric: meaning.metric, labels: {}, by: 1 }]) };
-    const { call } = meaning;
-    const since = open[call];
+    const classified = classifyMark(mark);
+    if (classified.type === 'counts')
+      return {
+        counters: applyIncrements(counters, [{ metric: classified.metric, labels: {}, by: 1 }]),
+      };
+    const { call } = classified;
+    const startedAtMs = open[call];
     // A second start of the same operation counts as the same request.
-    if (meaning.type === 'begins')
-      return since === undefined ? { open: { ...open, [call]: now } } : {};
-    if (since === undefined) return {};
+    if (classified.type === 'begins')
+      return startedAtMs === undefined ? { open: { ...open, [call]: now } } : {};
+    if (startedAtMs === undefined) return {};
     const { [call]: _, ...others } = open;
-    const seconds = Math.max(0, now - since) / 1000;
+    const seconds = Math.max(0, now - startedAtMs) / 1000;
     return {
       open: others,
-      counters: counted(counters, requestIncrements(meaning.code, seconds, buckets)),
+      counters: applyIncrements(counters, requestIncrements(classified.code, seconds, buckets)),
     };
   };
 

@@ -22,7 +22,7 @@ export interface BaselineOptions {
 export function createStandardiser({ warmUp = 20, known, leastDeviation }: BaselineOptions) {
   let count = 0;
   let mean = 0;
-  let squares = 0;
+  let sumOfSquares = 0;
   return (value: number): number | undefined => {
     if (known !== undefined) return (value - known.mean) / known.deviation;
     if (count < warmUp) {
@@ -30,10 +30,10 @@ export function createStandardiser({ warmUp = 20, known, leastDeviation }: Basel
       count++;
       const delta = value - mean;
       mean += delta / count;
-      squares += delta * (value - mean);
+      sumOfSquares += delta * (value - mean);
       return undefined;
     }
-    const least = leastDeviation ?? Math.max(Math.abs(mean) / 100, 1e-9);
-    return (value - mean) / Math.max(Math.sqrt(squares / (count - 1)), least);
+    const minDeviation = leastDeviation ?? Math.max(Math.abs(mean) / 100, 1e-9);
+    return (value - mean) / Math.max(Math.sqrt(sumOfSquares / (count - 1)), minDeviation);
   };
 }

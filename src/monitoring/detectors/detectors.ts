@@ -18,9 +18,9 @@ function withBaseline(
 ): Detector {
   if (options.known !== undefined)
     validateOptions('detector', options.known, { mean: true, deviation: true }, 'known.');
-  const standard = createStandardiser(options);
+  const standardise = createStandardiser(options);
   return (value) => {
-    const deviations = standard(value);
+    const deviations = standardise(value);
     return deviations === undefined ? 'unknown' : toDetectorState(isAnomalous(deviations));
   };
 }
@@ -58,14 +58,14 @@ export function cusum(
 ): Detector {
   validateOptions('cusum', options, { ...baselineOptions, k: true, h: true });
   const { k = 0.5, h = 5 } = options;
-  let above = 0;
-  let below = 0;
+  let upperSum = 0;
+  let lowerSum = 0;
   return withBaseline(options, (value) => {
-    above = Math.max(0, above + value - k);
-    below = Math.max(0, below - value - k);
-    const isAlarm = above > h || below > h;
-    above = Math.min(above, 2 * h);
-    below = Math.min(below, 2 * h);
+    upperSum = Math.max(0, upperSum + value - k);
+    lowerSum = Math.max(0, lowerSum - value - k);
+    const isAlarm = upperSum > h || lowerSum > h;
+    upperSum = Math.min(upperSum, 2 * h);
+    lowerSum = Math.min(lowerSum, 2 * h);
     return isAlarm;
   });
 }
@@ -103,10 +103,10 @@ export type DetectorName = keyof typeof detectors;
  * name.
  */
 export function detectorNamed(name: string): Detector {
-  const make = (detectors as Readonly<Record<string, (() => Detector) | undefined>>)[name];
-  if (make === undefined)
+  const create = (detectors as Readonly<Record<string, (() => Detector) | undefined>>)[name];
+  if (create === undefined)
     throw new UserError(
       `there is no detector "${name}"${suggestion(name, Object.keys(detectors))}`,
     );
-  return make();
+  return create();
 }

@@ -33,9 +33,9 @@ export function holtWinters(options: SeasonOptions): (value: number) => Detector
   let typicalError = 0;
   let count = 0;
   // Training takes two seasons for the pattern, and at least twenty values for the typical error.
-  const learning = Math.max(2 * period, 20);
+  const warmUpCount = Math.max(2 * period, 20);
   return (value) => {
-    const place = count % period;
+    const seasonIndex = count % period;
     count++;
     if (first.length < period) {
       first.push(value);
@@ -44,19 +44,20 @@ export function holtWinters(options: SeasonOptions): (value: number) => Detector
       seasons.push(...first.map((one) => (period === 1 ? 0 : one - level)));
       return 'unknown';
     }
-    const predicted = level + trend + (seasons[place] as number);
+    const predicted = level + trend + (seasons[seasonIndex] as number);
     const error = Math.abs(value - predicted);
-    const isUnusual =
-      count > learning && error > limit * Math.max(typicalError, Math.abs(level) / 1000, 1e-9);
+    const isAnomalous =
+      count > warmUpCount && error > limit * Math.max(typicalError, Math.abs(level) / 1000, 1e-9);
     // An anomaly must not shift the baseline.
-    const seen = isUnusual ? predicted : value;
+    const seen = isAnomalous ? predicted : value;
     const before = level;
-    level = alpha * (seen - (seasons[place] as number)) + (1 - alpha) * (level + trend);
+    level = alpha * (seen - (seasons[seasonIndex] as number)) + (1 - alpha) * (level + trend);
     trend = beta * (level - before) + (1 - beta) * trend;
     if (period > 1)
-      seasons[place] = gamma * (seen - level) + (1 - gamma) * (seasons[place] as number);
-    if (!isUnusual) typicalError = typicalError === 0 ? error : 0.1 * error + 0.9 * typicalError;
-    if (count <= learning) return 'unknown';
-    return isUnusual ? 'alarm' : 'normal';
+      seasons[seasonIndex] =
+        gamma * (seen - level) + (1 - gamma) * (seasons[seasonIndex] as number);
+    if (!isAnomalous) typicalError = typicalError === 0 ? error : 0.1 * error + 0.9 * typicalError;
+    if (count <= warmUpCount) return 'unknown';
+    return isAnomalous ? 'alarm' : 'normal';
   };
 }

@@ -38,7 +38,7 @@ export class EmptyResultExplainer {
   readonly #query: Evaluator;
   readonly #timesMs: readonly number[];
   readonly #values = new Map<Expression, readonly Value[]>();
-  readonly #followed = new Map<Rule, readonly Reason[]>();
+  readonly #reasonsByRule = new Map<Rule, readonly Reason[]>();
 
   constructor(run: EvaluatedRun, timesMs: readonly number[]) {
     this.#run = run;
@@ -72,12 +72,12 @@ export class EmptyResultExplainer {
   #selector(selector: Selector): readonly Reason[] {
     const { rules, store } = this.#run;
     const recorded = recordersOf(selector, rules).flatMap((rule) => {
-      if (!this.#followed.has(rule)) {
+      if (!this.#reasonsByRule.has(rule)) {
         // The empty placeholder stops infinite recursion when a rule reads its own series.
-        this.#followed.set(rule, []);
-        this.#followed.set(rule, this.reasons(rule.expression));
+        this.#reasonsByRule.set(rule, []);
+        this.#reasonsByRule.set(rule, this.reasons(rule.expression));
       }
-      return this.#followed.get(rule) ?? [];
+      return this.#reasonsByRule.get(rule) ?? [];
     });
     if (recorded.length > 0) return recorded;
     const text = `${describeSelector(selector)} had no sample after the start of the incident`;
@@ -86,15 +86,17 @@ export class EmptyResultExplainer {
 
   #binary(expression: Binary): readonly Reason[] {
     const { operator, left, right } = expression;
-    const [ofLeft, ofRight] = [
+    const [leftReasons, rightReasons] = [
       this.reasons(left),
       operator === 'unless' ? [] : this.reasons(right),
     ];
-    const both = [...ofLeft, ...ofRight];
+    const operandReasons = [...leftReasons, ...rightReasons];
     // Unless the operator is `or`, both operands are needed. An operand that is not simulated then explains the empty
     // result by itself.
-    if (both.length > 0)
-      return operator !== 'or' && both.some(isNotSimulated) ? both.filter(isNotSimulated) : both;
+    if (operandReasons.length > 0)
+      return operator !== 'or' && operandReasons.some(isNotSimulated)
+        ? operandReasons.filter(isNotSimulated)
+        : operandReasons;
     if (operator === 'unless') {
       const text = `whenever ${formatExpression(left)} had a result, so did ${formatExpression(right)} after \`unless\``;
       return [{ kind: 'suppressed', text }];
@@ -103,9 +105,9 @@ export class EmptyResultExplainer {
       const reasons = this.#comparison(expression);
       if (reasons.length > 0) return reasons;
     }
-    const [lefts, rights] = [this.#valuesOf(left), this.#valuesOf(right)];
-    const index = lefts.findIndex(
-      (value, at) => hasResult(value) && hasResult(rights[at] as Value),
+    const [leftValues, rightValues] = [this.#valuesOf(left), this.#valuesOf(right)];
+    const index = leftValues.findIndex(
+      (value, at) => hasResult(value) && hasResult(rightValues[at] as Value),
     );
     if (index < 0)
       return [
@@ -114,7 +116,7 @@ export class EmptyResultExplainer {
           text: `${formatExpression(left)} and ${formatExpression(right)} never had a result at the same time`,
         },
       ];
-    const [a, b] = [lefts[index], rights[index]].map((value) =>
+    const [a, b] = [leftValues[index], rightValues[index]].map((value) =>
       describeLabels((value?.type === 'vector' && value.samples[0]?.labels) || {}),
     );
     const text = `the two sides of \`${operator}\` have different labels, such as ${a} and ${b}`;
@@ -134,9 +136,9 @@ export class EmptyResultExplainer {
       : expression.operator;
     const pairs = this.#valuesOf(left).flatMap((a, index) => {
       const b = this.#valuesOf(right)[index] as Value;
-      const [lefts, rights] = matchedSides(expression, a, b);
-      return lefts.map((one, at) => {
-        const other = rights[at] as number;
+      const [leftValues, rightValues] = matchedSides(expression, a, b);
+      return leftValues.map((one, at) => {
+        const other = rightValues[at] as number;
         return isMirrored ? { peak: other, threshold: one } : { peak: one, threshold: other };
       });
     });
@@ -200,8 +202,8 @@ export class EmptyResultExplainer {
   }
 
   #valuesOf(expression: Expression): readonly Value[] {
-    const known = this.#values.get(expression);
-    if (known !== undefined) return known;
+    const cached = this.#values.get(expression);
+    if (cached !== undefined) return cached;
     const values = this.#timesMs.map((atMs): Value => {
       try {
         const value = this.#query(expression, atMs);

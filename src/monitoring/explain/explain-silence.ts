@@ -56,26 +56,26 @@ function shorterThanForReasons(
 ): Reason {
   let longest = { pendingMs: 0, isPendingAtEnd: false };
   let heldMs = 0;
-  let stretch = { fromMs: 0, untilMs: Number.NEGATIVE_INFINITY };
+  let interval = { fromMs: 0, untilMs: Number.NEGATIVE_INFINITY };
   for (const { pendingMs: fromMs, endMs } of periods) {
     const untilMs = endMs ?? horizonMs;
     if (untilMs - fromMs > longest.pendingMs)
       longest = { pendingMs: untilMs - fromMs, isPendingAtEnd: endMs === undefined };
-    stretch =
-      fromMs > stretch.untilMs
+    interval =
+      fromMs > interval.untilMs
         ? { fromMs, untilMs }
-        : { fromMs: stretch.fromMs, untilMs: Math.max(untilMs, stretch.untilMs) };
-    heldMs = Math.max(heldMs, stretch.untilMs - stretch.fromMs);
+        : { fromMs: interval.fromMs, untilMs: Math.max(untilMs, interval.untilMs) };
+    heldMs = Math.max(heldMs, interval.untilMs - interval.fromMs);
   }
-  const changing = Object.keys(labels).filter((name) =>
+  const changingLabels = Object.keys(labels).filter((name) =>
     /\$value|\.Value|query/.test(labels[name] ?? ''),
   );
-  if (changing.length > 0 && heldMs > longest.pendingMs)
+  if (changingLabels.length > 0 && heldMs > longest.pendingMs)
     return {
       kind: 'changing-labels',
-      labels: changing,
+      labels: changingLabels,
       heldMs,
-      text: `the condition held for ${describeTime(heldMs)}, but \`$value\` in the label ${joinWithAnd(changing)} makes a new alert whenever the value changes, and \`for\` starts again; move it to an annotation`,
+      text: `the condition held for ${describeTime(heldMs)}, but \`$value\` in the label ${joinWithAnd(changingLabels)} makes a new alert whenever the value changes, and \`for\` starts again; move it to an annotation`,
     };
   const { pendingMs, isPendingAtEnd } = longest;
   return {

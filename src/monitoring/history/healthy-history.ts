@@ -45,7 +45,7 @@ export class HealthyHistory {
     this.#scraping = scraping;
     this.#periodMs = Math.max(1, Math.floor(lengthMs / everyMs)) * everyMs;
     const lookbacks = lookbacksOf(rules, this.#periodMs, watch.evaluateEveryMs);
-    this.lengthMs = lookbacks.selectors.reduce((most, { ms }) => Math.max(most, ms), 0);
+    this.lengthMs = lookbacks.selectors.reduce((max, { ms }) => Math.max(max, ms), 0);
     this.#periods = Math.ceil((this.lengthMs + everyMs) / this.#periodMs);
 
     const period = new SeriesStore();

@@ -120,8 +120,8 @@ export const familyOf = (name: string): string => name.replace(/_(bucket|count|s
 
 export function conventionOf(name: string): Convention {
   const family = familyOf(name);
-  const known = conventions.find(([pattern]) => pattern.test(family))?.[1];
-  return known ?? { name: 'Prometheus client', statusLabels: [], isProxy: isProxy(name) };
+  const matched = conventions.find(([pattern]) => pattern.test(family))?.[1];
+  return matched ?? { name: 'Prometheus client', statusLabels: [], isProxy: isProxy(name) };
 }
 
 export function unitsPerSecondOf(name: string): number {

@@ -51,8 +51,9 @@ export function selectionsToExport({
         `--status ${label}: no rule uses this label${suggestion(label, selections.flatMap(labelsIn))}`,
       );
   const byMetric = groupBy(selections, ({ metric }) => metric);
-  const ownNames = own.names();
-  const isOwn = (metric: string): boolean => isSimulatorMetric(metric) || ownNames.includes(metric);
+  const nativeNames = own.names();
+  const isNative = (metric: string): boolean =>
+    isSimulatorMetric(metric) || nativeNames.includes(metric);
   const roles = new Map(
     [...byMetric].map(([name, all]) => [name, roleOf(name, all.flatMap(labelsIn))]),
   );
@@ -64,19 +65,20 @@ export function selectionsToExport({
     if (role === undefined && prefix !== undefined && [...roles.keys()].some(isSibling))
       roles.set(name, 'errors');
   }
-  const isForeign = [...roles].some(([name, role]) => role !== undefined && !isOwn(name));
-  const adapts = isForeign || (!isOwnSystem && ![...roles.keys()].some(isSimulatorMetric));
-  const finds = ({ metric, matchers }: Selection): boolean =>
+  const isForeign = [...roles].some(([name, role]) => role !== undefined && !isNative(name));
+  const shouldMap = isForeign || (!isOwnSystem && ![...roles.keys()].some(isSimulatorMetric));
+  const hasSeries = ({ metric, matchers }: Selection): boolean =>
     own.select(matchers).some(({ labels }) => labels[metricName] === metric);
   return selections.flatMap((selection) => {
     const { metric } = selection;
     const override = metrics.findLast(({ appliesTo }) => appliesTo(selection));
     const role = (): Role | undefined => {
       if (override !== undefined) return override.roleOf(metric);
-      if (!adapts) return undefined;
-      if (metric === 'up') return finds(selection) ? undefined : 'up';
+      if (!shouldMap) return undefined;
+      if (metric === 'up') return hasSeries(selection) ? undefined : 'up';
       const family = selections.filter((one) => familyOf(one.metric) === familyOf(metric));
-      const isExported = isOwn(metric) && (!isSimulatorMetric(metric) || family.every(finds));
+      const isExported =
+        isNative(metric) && (!isSimulatorMetric(metric) || family.every(hasSeries));
       return isExported ? undefined : roles.get(metric);
     };
     const found = role();

@@ -28,14 +28,14 @@ export function examplesOf(pattern: string): readonly string[] {
   const alternatives = (): readonly string[] => {
     const all: string[] = [];
     let current: readonly string[] = [''];
-    for (let word = tokens[next++]; word !== undefined && word !== ')'; word = tokens[next++]) {
-      if (word === '|') {
+    for (let token = tokens[next++]; token !== undefined && token !== ')'; token = tokens[next++]) {
+      if (token === '|') {
         all.push(...current);
         current = [''];
         continue;
       }
       const atoms =
-        word.startsWith('(') && !word.endsWith(')') ? alternatives() : [characterOf(word)];
+        token.startsWith('(') && !token.endsWith(')') ? alternatives() : [characterOf(token)];
       const parts = repetitions().flatMap((times) => atoms.map((atom) => atom.repeat(times)));
       current = current.flatMap((start) => parts.map((part) => start + part)).slice(0, maxExamples);
     }
@@ -54,10 +54,10 @@ export function examplesOf(pattern: string): readonly string[] {
   return alternatives();
 }
 
-function characterOf(word: string): string {
-  if (/^[$^]$|^\(\?|^\\[AzbB]$/.test(word)) return '';
-  if (word === '.') return '0';
-  if (!/^\[.|^\\[dDwWsS]$/.test(word)) return word.replace(/^\\/, '');
-  const regex = compileRegex(word);
+function characterOf(token: string): string {
+  if (/^[$^]$|^\(\?|^\\[AzbB]$/.test(token)) return '';
+  if (token === '.') return '0';
+  if (!/^\[.|^\\[dDwWsS]$/.test(token)) return token.replace(/^\\/, '');
+  const regex = compileRegex(token);
   return alphabet.find((one) => regex.testExact(one)) ?? '';
 }

@@ -48,14 +48,14 @@ export interface MappedMetric {
 const isBound = ({ label }: Matcher): boolean => label === 'le' || label === 'quantile';
 export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   const { own, nodes, overrides } = input;
-  const serving = nodes.filter((node) =>
+  const servingNodes = nodes.filter((node) =>
     own
       .all()
       .some(({ labels }) => labels[metricName] === 'requests_total' && labels.instance === node),
   );
   const nodesOf = ({ override }: ExportedSelection): readonly string[] => {
     const source = override?.source;
-    if (source === undefined) return serving;
+    if (source === undefined) return servingNodes;
     const found = nodes.filter((node) => node === source || targetLabels(node).job === source);
     if (found.length > 0) return found;
     throw new UserError(
@@ -72,7 +72,7 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
       (matcher) =>
         !isBound(matcher) && !statusesFor(one).some(({ label }) => label === matcher.label),
     );
-  const sets = new LabelSets(targetLabels(serving[0] ?? ''));
+  const sets = new LabelSets(targetLabels(servingNodes[0] ?? ''));
   for (const one of requests) sets.add(identityOf(one));
   const requestSets = [...sets.sets];
   const relatedFamilies = familiesReadTogether(input.rules);
@@ -149,31 +149,33 @@ function upMetrics(
     );
     return isNamed || (!isInfrastructure && (services.length === 0 || compatible.length > 0));
   };
-  const placed = selections
+  const upSelections = selections
     .filter((one) => one.role === 'up' && (one.override !== undefined || isService(one)))
     .map((one) => {
       const isElsewhere = one.override?.source !== undefined;
       const set: LabelSet | undefined = (isElsewhere ? new LabelSets({}) : sets).add(one.matchers);
       return { one, set };
     });
-  return [...groupBy(placed, ({ one }) => `${one.metric} ${nodesOf(one)}`).values()].map((all) => {
-    const { one: first } = all[0] as (typeof all)[number];
-    const included = ['job', 'instance', ...all.flatMap(({ one }) => labelsIn(one))];
-    return {
-      name: first.metric,
-      role: 'up',
-      convention: first.override === undefined ? 'Prometheus' : '--map',
-      nodes: nodesOf(first),
-      isProxy: false,
-      labelSets: distinctLabelSets(
-        all.flatMap(({ set }) => (set === undefined ? [] : [pickLabels(set.labels, included)])),
-      ),
-      statuses: [],
-      unusedStatuses: [],
-      unitsPerSecond: 1,
-      bounds: [],
-    };
-  });
+  return [...groupBy(upSelections, ({ one }) => `${one.metric} ${nodesOf(one)}`).values()].map(
+    (all) => {
+      const { one: first } = all[0] as (typeof all)[number];
+      const included = ['job', 'instance', ...all.flatMap(({ one }) => labelsIn(one))];
+      return {
+        name: first.metric,
+        role: 'up',
+        convention: first.override === undefined ? 'Prometheus' : '--map',
+        nodes: nodesOf(first),
+        isProxy: false,
+        labelSets: distinctLabelSets(
+          all.flatMap(({ set }) => (set === undefined ? [] : [pickLabels(set.labels, included)])),
+        ),
+        statuses: [],
+        unusedStatuses: [],
+        unitsPerSecond: 1,
+        bounds: [],
+      };
+    },
+  );
 }
 
 function statusesOf(
@@ -228,16 +230,21 @@ function boundsOf(
   const buckets = overrides.buckets
     ? scaled(overrides.buckets)
     : (conventional ?? scaled(clientBuckets));
-  const spell = (bound: number): string =>
+  const formatBound = (bound: number): string =>
     version === 3 && Number.isInteger(bound) ? `${bound}.0` : `${bound}`;
-  const bounds = new Map((role === 'bucket' ? buckets : []).map((bound) => [bound, spell(bound)]));
+  const bounds = new Map(
+    (role === 'bucket' ? buckets : []).map((bound) => [bound, formatBound(bound)]),
+  );
   for (const { matchers } of all) {
-    const own = matchers.filter(isBound);
-    const text = own.length === 0 ? undefined : valueMatching(own, [...bounds.values(), '+Inf']);
+    const boundMatchers = matchers.filter(isBound);
+    const text =
+      boundMatchers.length === 0
+        ? undefined
+        : valueMatching(boundMatchers, [...bounds.values(), '+Inf']);
     const bound = Number(text || Number.NaN);
     if (!Number.isFinite(bound) || (role === 'bucket' && overrides.buckets && !bounds.has(bound)))
       continue;
-    bounds.set(bound, version === 3 ? spell(bound) : (text as string));
+    bounds.set(bound, version === 3 ? formatBound(bound) : (text as string));
   }
   if (role === 'quantile' && bounds.size === 0) return ['0.5', '0.9', '0.99'];
   const sorted = [...bounds].sort(([a], [b]) => a - b).map(([, text]) => text);

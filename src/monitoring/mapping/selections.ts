@@ -20,7 +20,7 @@ export interface Selection {
 export function selectionsOf(rules: readonly Rule[]): readonly Selection[] {
   const recordedNames = new Set(rules.flatMap(({ kind, name }) => (kind === 'record' ? name : [])));
   const found = new Map<string, Selection>();
-  const followed = new Map<Rule, Set<string>>();
+  const visited = new Map<Rule, Set<string>>();
   const visit = (
     expression: Expression,
     outer: readonly Matcher[],
@@ -34,8 +34,8 @@ export function selectionsOf(rules: readonly Rule[]): readonly Selection[] {
     }
     const metric = metricOf(expression);
     if (metric === undefined) return;
-    const own = expression.matchers.filter(({ label }) => label !== metricName);
-    const matchers = [...new Set([...own, ...outer])];
+    const labelMatchers = expression.matchers.filter(({ label }) => label !== metricName);
+    const matchers = [...new Set([...labelMatchers, ...outer])];
     if (!recordedNames.has(metric))
       found.set(`${metric} ${describeSelector({ matchers })} ${groupedBy}`, {
         metric,
@@ -45,9 +45,9 @@ export function selectionsOf(rules: readonly Rule[]): readonly Selection[] {
     for (const rule of recordersOf(expression, rules)) {
       const inherited = matchers.filter(({ label }) => !(label in rule.labels));
       const key = describeSelector({ matchers: inherited });
-      const keys = followed.get(rule) ?? new Set();
+      const keys = visited.get(rule) ?? new Set();
       if (keys.has(key) || keys.size >= maxVariants) continue;
-      followed.set(rule, keys.add(key));
+      visited.set(rule, keys.add(key));
       visit(rule.expression, inherited, []);
     }
   };

@@ -9,14 +9,16 @@ export interface StatusLabel {
 
 type Pairs = readonly (readonly [ok: string, failed: string])[];
 
-const statusPairs = (oks: string, failures: string): Pairs =>
-  oks.split(' ').flatMap((ok) => failures.split(' ').map((failed) => [ok, failed] as const));
+const statusPairs = (successes: string, failures: string): Pairs =>
+  successes.split(' ').flatMap((ok) => failures.split(' ').map((failed) => [ok, failed] as const));
 const withCaseVariants = (lower: Pairs): Pairs =>
   [
     (word: string) => word,
     (word: string) => word.toUpperCase(),
     (word: string) => word.charAt(0).toUpperCase() + word.slice(1),
-  ].flatMap((cased) => lower.map(([ok, failed]) => [cased(ok), cased(failed)] as const));
+  ].flatMap((convertCase) =>
+    lower.map(([ok, failed]) => [convertCase(ok), convertCase(failed)] as const),
+  );
 
 const httpStatuses = [
   ...statusPairs('200', '500 503 504 502'),
@@ -69,13 +71,15 @@ export function statusLabelOf(
   label: string,
   matchers: readonly Matcher[],
 ): StatusLabel | undefined {
-  const known = vocabularies.find(([name]) => name.test(label))?.[1];
-  if (known === undefined && identityLabelPattern.test(label)) return undefined;
+  const vocabulary = vocabularies.find(([name]) => name.test(label))?.[1];
+  if (vocabulary === undefined && identityLabelPattern.test(label)) return undefined;
   let best: StatusLabel | undefined;
-  let bestScore = known === undefined ? 0 : -1;
-  for (const [ok, failed] of known ?? [...httpStatuses, ...wordStatuses]) {
-    const separated = matchers.filter(({ matches }) => matches(ok) !== matches(failed)).length;
-    if (separated > bestScore) [best, bestScore] = [{ label, ok, failed }, separated];
+  let bestScore = vocabulary === undefined ? 0 : -1;
+  for (const [ok, failed] of vocabulary ?? [...httpStatuses, ...wordStatuses]) {
+    const separatingCount = matchers.filter(
+      ({ matches }) => matches(ok) !== matches(failed),
+    ).length;
+    if (separatingCount > bestScore) [best, bestScore] = [{ label, ok, failed }, separatingCount];
   }
   return best;
 }

@@ -88,7 +88,7 @@ export function readAlertmanagerConfig(text: string, file: string): Alertmanager
       return {
         source: readMatchers(rule.source_match, rule.source_match_re, rule.source_matchers),
         target: readMatchers(rule.target_match, rule.target_match_re, rule.target_matchers),
-        equal: rule.equal.texts(),
+        equal: rule.equal.strings(),
       };
     }),
   };
@@ -132,7 +132,7 @@ function readRoute(node: YamlNode, parent: Route, receivers: readonly string[]):
   for (const field of ['group_interval', 'repeat_interval'] as const)
     if (fields[field].durationMs() === 0)
       fields[field].reject(`\`${field}\` must be longer than 0`);
-  const labels = fields.group_by.texts();
+  const labels = fields.group_by.strings();
   const route: Route = {
     receiver,
     matchers: readMatchers(fields.match, fields.match_re, fields.matchers),
@@ -141,7 +141,10 @@ function readRoute(node: YamlNode, parent: Route, receivers: readonly string[]):
     groupWaitMs: fields.group_wait.durationMs() ?? parent.groupWaitMs,
     groupIntervalMs: fields.group_interval.durationMs() ?? parent.groupIntervalMs,
     repeatIntervalMs: fields.repeat_interval.durationMs() ?? parent.repeatIntervalMs,
-    timeIntervals: [...fields.mute_time_intervals.texts(), ...fields.active_time_intervals.texts()],
+    timeIntervals: [
+      ...fields.mute_time_intervals.strings(),
+      ...fields.active_time_intervals.strings(),
+    ],
     routes: [],
   };
   return {
@@ -153,22 +156,22 @@ function readRoute(node: YamlNode, parent: Route, receivers: readonly string[]):
 function readMatchers(equal: YamlNode, regex: YamlNode, list: YamlNode): readonly Matcher[] {
   const matchersFrom = (map: YamlNode, operator: Matcher['operator']) =>
     Object.entries(map.labels()).map(([label, value]) =>
-      map.located(() => matcherOf(label, operator, value)),
+      map.withLocation(() => matcherOf(label, operator, value)),
     );
   return [
     ...matchersFrom(equal, '='),
     ...matchersFrom(regex, '=~'),
     ...list.items().flatMap((item) => {
       const text = item.text() ?? '';
-      return item.located(() => parseMatchers(text));
+      return item.withLocation(() => parseMatchers(text));
     }),
   ];
 }
 
 /** The syntax of Alertmanager: `severity = page`, `{team=~"a|b", env!="test"}`. */
 export function parseMatchers(text: string): readonly Matcher[] {
-  const inside = text.trim().replace(/^\{(.*)\}$/s, '$1');
-  const parts = inside.match(/(?:"(?:[^"\\]|\\.)*"|[^,])+/g) ?? [];
+  const body = text.trim().replace(/^\{(.*)\}$/s, '$1');
+  const parts = body.match(/(?:"(?:[^"\\]|\\.)*"|[^,])+/g) ?? [];
   return parts
     .filter((part) => part.trim() !== '')
     .map((part) => {
@@ -176,10 +179,10 @@ export function parseMatchers(text: string): readonly Matcher[] {
         /^\s*"?([^\s"=!~]+)"?\s*(=~|!~|!=|=)(.*)$/s.exec(part) ?? [];
       if (label === undefined)
         throw new UserError(`"${part.trim()}" is not a matcher such as severity="page"`);
-      const plain = value
+      const unquoted = value
         .trim()
         .replace(/^"(.*)"$/s, '$1')
         .replace(/\\(["\\n])/g, (_, one: string) => (one === 'n' ? '\n' : one));
-      return matcherOf(label, operator as Matcher['operator'], plain);
+      return matcherOf(label, operator as Matcher['operator'], unquoted);
     });
 }

@@ -24,14 +24,14 @@ interface Group {
 }
 
 /**
- * Computes the notifications for the alert periods. With `waitsOut`, a group that has sent nothing by `endMs` still
+ * Computes the notifications for the alert periods. With `flushesAfterEnd`, a group that has sent nothing by `endMs` still
  * gets its next flush, as if its alerts kept firing.
  */
 export function notificationsOf(
   periods: readonly AlertPeriod[],
   config: AlertmanagerConfig,
   endMs: number,
-  waitsOut = false,
+  flushesAfterEnd = false,
 ): readonly Notification[] {
   const fired = periods
     .filter(({ firingMs }) => firingMs !== undefined)
@@ -41,10 +41,10 @@ export function notificationsOf(
     for (const route of routesOf(config.route, period.alert.labels)) {
       const { labels: all } = period.alert;
       const labels = route.groupBy === 'all' ? all : pickLabels(all, route.groupBy);
-      const ofRoute = groups.get(route) ?? new Map<string, Group>();
-      const group = ofRoute.get(labelsKey(labels)) ?? { route, labels, periods: [] };
+      const routeGroups = groups.get(route) ?? new Map<string, Group>();
+      const group = routeGroups.get(labelsKey(labels)) ?? { route, labels, periods: [] };
       group.periods.push(period);
-      groups.set(route, ofRoute.set(labelsKey(labels), group));
+      groups.set(route, routeGroups.set(labelsKey(labels), group));
     }
   const isInhibited = ({ alert: { labels } }: AlertPeriod, atMs: number): boolean =>
     config.inhibitRules.some(
@@ -61,12 +61,12 @@ export function notificationsOf(
         ),
     );
   return [...groups.values()]
-    .flatMap((ofRoute) => [...ofRoute.values()])
+    .flatMap((routeGroups) => [...routeGroups.values()])
     .flatMap((group) => {
       const receiver = config.receivers.get(group.route.receiver) as Receiver;
       if (!receiver.hasIntegrations) return [];
       const sent = flushGroup(group, receiver, isInhibited, endMs);
-      if (sent.length > 0 || !waitsOut) return sent;
+      if (sent.length > 0 || !flushesAfterEnd) return sent;
       return flushGroup(group, receiver, isInhibited, endMs + group.route.groupWaitMs).slice(0, 1);
     })
     .sort((a, b) => a.atMs - b.atMs);

@@ -25,19 +25,21 @@ export function aggregate(
     throw new UserError(`count_values() cannot use "${parameter}" as the name of a label`);
   const groups = new Map<string, { readonly labels: Labels; readonly members: Sample[] }>();
   for (const sample of samples) {
-    const kept = by
+    const groupLabels = by
       ? pickLabels(sample.labels, labels)
       : omitLabels(sample.labels, [...labels, metricName]);
-    const key = labelsKey(kept);
+    const key = labelsKey(groupLabels);
     const group = groups.get(key);
-    if (group === undefined) groups.set(key, { labels: kept, members: [sample] });
+    if (group === undefined) groups.set(key, { labels: groupLabels, members: [sample] });
     else group.members.push(sample);
   }
-  return [...groups.values()].flatMap(({ labels: kept, members }) => {
+  return [...groups.values()].flatMap(({ labels: groupLabels, members }) => {
     if (isRanked) return rankSamples(members, Number(parameter), operator === 'topk');
-    if (operator === 'count_values') return countValues(members, kept, String(parameter));
+    if (operator === 'count_values') return countValues(members, groupLabels, String(parameter));
     const values = members.map(({ value }) => value);
-    return [{ labels: kept, value: reduceValues(operator, values, Number(parameter), version) }];
+    return [
+      { labels: groupLabels, value: reduceValues(operator, values, Number(parameter), version) },
+    ];
   });
 }
 
@@ -57,11 +59,9 @@ function reduceValues(
     case 'group':
       return 1;
     case 'min':
-      return values.reduce((least, value) =>
-        value < least || Number.isNaN(least) ? value : least,
-      );
+      return values.reduce((min, value) => (value < min || Number.isNaN(min) ? value : min));
     case 'max':
-      return values.reduce((most, value) => (value > most || Number.isNaN(most) ? value : most));
+      return values.reduce((max, value) => (value > max || Number.isNaN(max) ? value : max));
     case 'stddev':
       return Math.sqrt(variance(values, version));
     case 'stdvar':
@@ -74,31 +74,31 @@ function reduceValues(
 }
 
 function average(values: readonly number[]): number {
-  let running = 0;
+  let runningMean = 0;
   for (const [index, value] of values.entries()) {
     if (
-      !Number.isFinite(running) &&
-      !Number.isNaN(running) &&
-      (value === running || Number.isFinite(value))
+      !Number.isFinite(runningMean) &&
+      !Number.isNaN(runningMean) &&
+      (value === runningMean || Number.isFinite(value))
     )
       continue;
-    running += value / (index + 1) - running / (index + 1);
+    runningMean += value / (index + 1) - runningMean / (index + 1);
   }
-  return running;
+  return runningMean;
 }
 
 /** The variance, by Welford's algorithm. In Prometheus 2 the variance of one value is 0, even of NaN or infinity. */
 function variance(values: readonly number[], version: 2 | 3): number {
   if (version === 3 && !values.every(Number.isFinite)) return Number.NaN;
-  let running = values[0] as number;
-  let squares = 0;
+  let runningMean = values[0] as number;
+  let sumOfSquares = 0;
   for (let index = 1; index < values.length; index++) {
     const value = values[index] as number;
-    const delta = value - running;
-    running += delta / (index + 1);
-    squares += delta * (value - running);
+    const delta = value - runningMean;
+    runningMean += delta / (index + 1);
+    sumOfSquares += delta * (value - runningMean);
   }
-  return squares / values.length;
+  return sumOfSquares / values.length;
 }
 
 /** The largest or smallest samples, which keep their labels. NaN comes last. */

@@ -107,7 +107,7 @@ class Evaluation {
         return vectorOf(this.#latest(expression, atMs).map(({ sample }) => sample));
       case 'range': {
         const { selector, rangeMs } = expression;
-        const toMs = this.#shifted(selector.shift, atMs);
+        const toMs = this.#shiftedTime(selector.shift, atMs);
         const fromMs = toMs - rangeMs;
         const windows = this.#source
           .select(selector.matchers)
@@ -152,7 +152,7 @@ class Evaluation {
     if (name === 'pi') return scalarOf(Math.PI);
     const [first, second] = args as [Expression?, Expression?];
     if (first?.kind === 'range' && extrapolatingFunctions.includes(name))
-      return this.#extrapolated(name, first, atMs);
+      return this.#evaluateRate(name, first, atMs);
     if (name === 'timestamp' && first?.kind === 'selector')
       return rejectDuplicateLabels(
         this.#latest(first, atMs).map(({ sample, timeMs }) => ({
@@ -171,9 +171,9 @@ class Evaluation {
       return scalarOf(samples.length === 1 ? (samples[0] as Sample).value : Number.NaN);
     }
     if (name === 'absent' || name === 'absent_over_time') {
-      const isThere =
+      const isPresent =
         value.type === 'matrix' ? value.windows.length > 0 : samplesOf(value).length > 0;
-      if (isThere) return vectorOf([]);
+      if (isPresent) return vectorOf([]);
       const selector = first?.kind === 'range' ? first.selector : first;
       const labels = selector?.kind === 'selector' ? absentLabels(selector.matchers) : {};
       return vectorOf([{ labels, value: 1 }]);
@@ -205,16 +205,16 @@ class Evaluation {
     return rejectDuplicateLabels(results);
   }
 
-  #shifted({ atMs, offsetMs }: TimeModifier, nowMs: number): number {
+  #shiftedTime({ atMs, offsetMs }: TimeModifier, nowMs: number): number {
     return (atMs === 'query' ? this.#queryMs : (atMs ?? nowMs)) - offsetMs;
   }
 
   /**
    * Evaluates `rate` and related functions from the ends of each window only, since a window can hold weeks of samples.
    */
-  #extrapolated(name: string, { selector, rangeMs }: Range, atMs: number): Value {
+  #evaluateRate(name: string, { selector, rangeMs }: Range, atMs: number): Value {
     const { version } = this.#options;
-    const toMs = this.#shifted(selector.shift, atMs);
+    const toMs = this.#shiftedTime(selector.shift, atMs);
     const bounds = { fromMs: toMs - rangeMs, toMs, version };
     return rejectDuplicateLabels(
       this.#source.select(selector.matchers).flatMap((series) => {
@@ -228,7 +228,7 @@ class Evaluation {
   /** The last sample of each series that is not too old. */
   #latest({ matchers, shift }: Selector, atMs: number) {
     const { lookbackMs, version } = this.#options;
-    const toMs = this.#shifted(shift, atMs);
+    const toMs = this.#shiftedTime(shift, atMs);
     return this.#source.select(matchers).flatMap(({ labels, timesMs, values }) => {
       const index = firstAfter(timesMs, toMs) - 1;
       const timeMs = timesMs[index];
@@ -252,7 +252,7 @@ class Evaluation {
 
   #subquery(subquery: Extract<Expression, { kind: 'subquery' }>, atMs: number): Value {
     const { of, rangeMs, stepMs, shift } = subquery;
-    const toMs = this.#shifted(shift, atMs);
+    const toMs = this.#shiftedTime(shift, atMs);
     const fromMs = toMs - rangeMs;
     const step = stepMs ?? this.#options.stepMs;
     let firstMs = Math.ceil(fromMs / step) * step;

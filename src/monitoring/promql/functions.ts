@@ -67,17 +67,17 @@ export function callFunction(
 ): readonly Sample[] | undefined {
   const [first, second, third] = args;
   const samples = samplesOf(first);
-  const simple = valueFunctions[name];
-  if (simple !== undefined) return mapValues(samples, simple);
-  const dated = dateFunctions[name];
-  if (dated !== undefined) {
+  const valueFunction = valueFunctions[name];
+  if (valueFunction !== undefined) return mapValues(samples, valueFunction);
+  const dateFunction = dateFunctions[name];
+  if (dateFunction !== undefined) {
     const times = first === undefined ? [{ labels: {}, value: atMs / 1000 }] : samples;
-    return mapValues(times, (seconds) => dated(new Date(Math.trunc(seconds) * 1000)));
+    return mapValues(times, (seconds) => dateFunction(new Date(Math.trunc(seconds) * 1000)));
   }
   switch (name) {
     case 'clamp': {
-      const [least, most] = [numberOf(second), numberOf(third)];
-      return least > most ? [] : mapValues(samples, (value) => goMax(least, goMin(most, value)));
+      const [min, max] = [numberOf(second), numberOf(third)];
+      return min > max ? [] : mapValues(samples, (value) => goMax(min, goMin(max, value)));
     }
     case 'clamp_min':
       return mapValues(samples, (value) => goMax(numberOf(second), value));
@@ -123,11 +123,11 @@ function histogramQuantile(q: number, samples: readonly Sample[]): readonly Samp
     const bound = labels.le;
     const upperBound = /^\+?Inf$/i.test(bound ?? '') ? Number.POSITIVE_INFINITY : Number(bound);
     if (bound === undefined || bound === '' || Number.isNaN(upperBound)) continue;
-    const kept = omitLabels(labels, ['le']);
-    const key = labelsKey(kept);
+    const groupLabels = omitLabels(labels, ['le']);
+    const key = labelsKey(groupLabels);
     let group = groups.get(key);
     if (group === undefined) {
-      group = { labels: kept, buckets: [] };
+      group = { labels: groupLabels, buckets: [] };
       groups.set(key, group);
     }
     group.buckets.push({ upperBound, count: value });

@@ -68,19 +68,19 @@ export function evaluateBinary(binary: Binary, left: Value, right: Value, versio
 }
 
 /**
- * Applies the operator to two numbers. A filtering comparison returns `kept` if it is true, and otherwise undefined.
+ * Applies the operator to two numbers. A filtering comparison returns `valueIfTrue` if it is true, and otherwise undefined.
  */
 function applyToNumbers(
   { operator, bool }: Binary,
   a: number,
   b: number,
-  kept: number,
+  valueIfTrue: number,
 ): number | undefined {
   const compare = comparisonOperators[operator];
   if (compare === undefined) return (arithmeticOperators[operator] as Arithmetic)(a, b);
   const isTrue = compare(a, b);
   if (bool) return isTrue ? 1 : 0;
-  return isTrue ? kept : undefined;
+  return isTrue ? valueIfTrue : undefined;
 }
 
 /** A key that two series share exactly if they match. */
@@ -102,22 +102,22 @@ function applyToVectors(
   const signature = signatureOf(matching);
   const isSwapped = matching.many === 'right';
   const [many, one] = isSwapped ? [right, left] : [left, right];
-  const ones = new Map<string, Sample>();
+  const oneBySignature = new Map<string, Sample>();
   for (const sample of one) {
     const key = signature(sample.labels);
-    const other = ones.get(key);
+    const other = oneBySignature.get(key);
     if (other !== undefined)
       throw new UserError(
         `\`${operator}\` has two matching series on its ${isSwapped ? 'left' : 'right'} side, ${describeLabels(other.labels)} and ${describeLabels(sample.labels)}; select one of them, or match by more labels`,
       );
-    ones.set(key, sample);
+    oneBySignature.set(key, sample);
   }
   const dropsName = !(operator in comparisonOperators) || bool;
   const matched = new Set<string>();
   const results: Sample[] = [];
   for (const sample of many) {
     const key = signature(sample.labels);
-    const other = ones.get(key);
+    const other = oneBySignature.get(key);
     if (other === undefined) continue;
     const [a, b] = isSwapped ? [other.value, sample.value] : [sample.value, other.value];
     const value = applyToNumbers(operation, a, b, a);

@@ -25,7 +25,7 @@ export function parseExpression(text: string, version: 2 | 3 = 2): Expression {
   const key = `${version} ${text}`;
   let expression = parseCache.get(key);
   if (expression === undefined) {
-    expression = new ExpressionParser(text, version).whole();
+    expression = new ExpressionParser(text, version).parseAll();
     if (parseCache.size >= maxCached) parseCache.clear();
     parseCache.set(key, expression);
   }
@@ -70,7 +70,7 @@ class ExpressionParser {
     this.#version = version;
   }
 
-  whole(): Expression {
+  parseAll(): Expression {
     const tree = parser.parse(
       // The grammar lacks numbers that end in a point, such as `2.`, so replace the point with a space, which keeps all
       // positions.
@@ -98,17 +98,17 @@ class ExpressionParser {
 
   #rejectAt(from: number): never {
     const [word = ''] = /^[\w:]+/.exec(this.#text.slice(from)) ?? [];
-    const called = /([a-zA-Z_]\w*)\s*$/.exec(this.#text.slice(0, from))?.[1];
-    const isCall = called !== undefined && /^\s*\(/.test(this.#text.slice(from));
-    if (isCall && !(called in signatures) && !(called in aggregations))
+    const functionName = /([a-zA-Z_]\w*)\s*$/.exec(this.#text.slice(0, from))?.[1];
+    const isCall = functionName !== undefined && /^\s*\(/.test(this.#text.slice(from));
+    if (isCall && !(functionName in signatures) && !(functionName in aggregations))
       throw new UserError(
-        `the function ${called}() is not supported or does not exist, in ${this.#excerpt()}${suggestion(called, Object.keys({ ...signatures, ...aggregations }))}`,
+        `the function ${functionName}() is not supported or does not exist, in ${this.#excerpt()}${suggestion(functionName, Object.keys({ ...signatures, ...aggregations }))}`,
       );
-    const place =
+    const problem =
       from >= this.#text.trimEnd().length
         ? 'it ends unexpectedly'
         : `syntax error at character ${from + 1}, ${JSON.stringify(word || this.#text.slice(from, from + 10))}`;
-    throw new UserError(`${this.#excerpt()} is not a PromQL expression: ${place}`);
+    throw new UserError(`${this.#excerpt()} is not a PromQL expression: ${problem}`);
   }
 
   #excerpt(): string {
@@ -116,8 +116,8 @@ class ExpressionParser {
     return `"${text.length > 100 ? `${text.slice(0, 100)}...` : text}"`;
   }
 
-  #reject(why: string): never {
-    throw new UserError(`${why}, in ${this.#excerpt()}`);
+  #reject(reason: string): never {
+    throw new UserError(`${reason}, in ${this.#excerpt()}`);
   }
 
   #textOf({ from, to }: SyntaxNode): string {
@@ -127,8 +127,8 @@ class ExpressionParser {
   #expression(root: SyntaxNode): Expression {
     return buildTree<Expression>(root, this.#text, {
       operand: (node) => this.#operand(node),
-      prefix: (node, operand) => this.#signed(node, operand),
-      suffix: (node, operand, inner) => this.#suffixed(node, operand, inner),
+      prefix: (node, operand) => this.#applySign(node, operand),
+      suffix: (node, operand, inner) => this.#applySuffix(node, operand, inner),
       infix: (node, left, right) => this.#binary(node, left, right),
     });
   }
@@ -153,7 +153,7 @@ class ExpressionParser {
     }
   }
 
-  #signed(node: SyntaxNode, operand: Expression): Expression {
+  #applySign(node: SyntaxNode, operand: Expression): Expression {
     if (typeOf(operand) !== 'scalar' && typeOf(operand) !== 'vector')
       this.#reject(`a sign needs a scalar or an instant vector, not ${typeNames[typeOf(operand)]}`);
     if (!this.#textOf(node).startsWith('-')) return operand;
@@ -162,16 +162,16 @@ class ExpressionParser {
       : { kind: 'negative', of: operand };
   }
 
-  #suffixed(node: SyntaxNode, operand: Expression, inner: SyntaxNode): Expression {
+  #applySuffix(node: SyntaxNode, operand: Expression, inner: SyntaxNode): Expression {
     const [, first, second] = childrenOf(node) as [SyntaxNode, SyntaxNode, SyntaxNode?];
     if (node.name === 'SubqueryExpr') {
       if (typeOf(operand) !== 'vector')
         this.#reject(`a subquery needs an instant vector, not ${typeNames[typeOf(operand)]}`);
-      const stepMs = second === undefined ? undefined : this.#positive(second);
+      const stepMs = second === undefined ? undefined : this.#positiveDuration(second);
       return {
         kind: 'subquery',
         of: operand,
-        rangeMs: this.#positive(first),
+        rangeMs: this.#positiveDuration(first),
         stepMs,
         shift: noTimeModifier,
       };
@@ -179,7 +179,11 @@ class ExpressionParser {
     if (node.name === 'MatrixSelector') {
       if (inner.name !== 'VectorSelector')
         this.#reject('a range must directly follow a selector; a subquery is written [5m:]');
-      return { kind: 'range', selector: operand as Selector, rangeMs: this.#positive(first) };
+      return {
+        kind: 'range',
+        selector: operand as Selector,
+        rangeMs: this.#positiveDuration(first),
+      };
     }
     const target = operand.kind === 'range' ? operand.selector : operand;
     if (inner.name === 'ParenExpr' || (target.kind !== 'selector' && target.kind !== 'subquery'))
@@ -255,8 +259,11 @@ class ExpressionParser {
         matching = isGrouped ? { ...matching, include: labels } : { ...matching, labels };
       }
     }
-    const both = matching.include.find((label) => matching.on && matching.labels.includes(label));
-    if (both !== undefined) this.#reject(`the label ${both} is in both \`on\` and the group`);
+    const conflictingLabel = matching.include.find(
+      (label) => matching.on && matching.labels.includes(label),
+    );
+    if (conflictingLabel !== undefined)
+      this.#reject(`the label ${conflictingLabel} is in both \`on\` and the group`);
     return matching;
   }
 
@@ -266,7 +273,7 @@ class ExpressionParser {
     const body = children.find(({ name }) => name === 'FunctionCallBody');
     const args = (body === undefined ? [] : childrenOf(body)).map((one) => this.#expression(one));
     const modifier = children.find(({ name }) => name === 'AggregateModifier');
-    const [word, grouping] = modifier === undefined ? [] : childrenOf(modifier);
+    const [keyword, grouping] = modifier === undefined ? [] : childrenOf(modifier);
     const type = aggregations[operator];
     const expected = type === undefined ? ['vector'] : [type, 'vector'];
     this.#checkTypes(operator, args, expected as ValueType[], 0);
@@ -275,7 +282,7 @@ class ExpressionParser {
       operator,
       of: args.at(-1) as Expression,
       parameter: type === undefined ? undefined : args[0],
-      by: word?.name !== 'Without',
+      by: keyword?.name !== 'Without',
       labels: grouping === undefined ? [] : this.#labels(grouping),
     };
   }
@@ -296,12 +303,13 @@ class ExpressionParser {
     expected: readonly ValueType[],
     optional: number,
   ): void {
-    const least =
+    const minArgs =
       optional === Number.POSITIVE_INFINITY ? expected.length - 1 : expected.length - optional;
-    const most = optional === Number.POSITIVE_INFINITY ? Number.POSITIVE_INFINITY : expected.length;
-    if (args.length < least || args.length > most)
+    const maxArgs =
+      optional === Number.POSITIVE_INFINITY ? Number.POSITIVE_INFINITY : expected.length;
+    if (args.length < minArgs || args.length > maxArgs)
       this.#reject(
-        `${name}() takes ${least === most ? least : `${least} or more`} arguments, not ${args.length}`,
+        `${name}() takes ${minArgs === maxArgs ? minArgs : `${minArgs} or more`} arguments, not ${args.length}`,
       );
     for (const [index, arg] of args.entries()) {
       const expectedType = expected[Math.min(index, expected.length - 1)] as ValueType;
@@ -386,7 +394,7 @@ class ExpressionParser {
     );
   }
 
-  #positive(node: SyntaxNode): number {
+  #positiveDuration(node: SyntaxNode): number {
     const ms = this.#duration(this.#textOf(node));
     if (ms <= 0) this.#reject('a range must be longer than 0');
     return ms;

@@ -29,11 +29,11 @@ export interface Bucket {
  * The quantile of a histogram with cumulative buckets: linear interpolation within the bucket that holds the rank.
  * NaN without a last bucket `+Inf` or without observations.
  */
-export function bucketQuantile(q: number, given: readonly Bucket[]): number {
+export function bucketQuantile(q: number, rawBuckets: readonly Bucket[]): number {
   if (Number.isNaN(q)) return Number.NaN;
   if (q < 0) return Number.NEGATIVE_INFINITY;
   if (q > 1) return Number.POSITIVE_INFINITY;
-  const buckets = normalizeBuckets(given);
+  const buckets = normalizeBuckets(rawBuckets);
   const last = buckets.at(-1);
   if (last?.upperBound !== Number.POSITIVE_INFINITY || buckets.length < 2) return Number.NaN;
   const observations = last.count;
@@ -45,24 +45,24 @@ export function bucketQuantile(q: number, given: readonly Bucket[]): number {
   const { upperBound, count } = buckets[index] as Bucket;
   if (index === 0 && upperBound <= 0) return upperBound;
   const before = buckets[index - 1] ?? { upperBound: 0, count: 0 };
-  const within = (rank - before.count) / (count - before.count);
-  return before.upperBound + (upperBound - before.upperBound) * within;
+  const fraction = (rank - before.count) / (count - before.count);
+  return before.upperBound + (upperBound - before.upperBound) * fraction;
 }
 
 /** Sorts the buckets by bound, merges equal bounds, and makes the counts monotonic. */
-function normalizeBuckets(given: readonly Bucket[]): readonly Bucket[] {
+function normalizeBuckets(rawBuckets: readonly Bucket[]): readonly Bucket[] {
   const buckets: Bucket[] = [];
-  for (const bucket of [...given].sort((a, b) => a.upperBound - b.upperBound)) {
+  for (const bucket of [...rawBuckets].sort((a, b) => a.upperBound - b.upperBound)) {
     const last = buckets.at(-1);
     if (last?.upperBound === bucket.upperBound)
       buckets[buckets.length - 1] = { ...last, count: last.count + bucket.count };
     else buckets.push(bucket);
   }
-  let most = Number.NEGATIVE_INFINITY;
+  let maxCount = Number.NEGATIVE_INFINITY;
   return buckets.map(({ upperBound, count }) => {
     // Bucket counts can decrease if they changed during the scrape.
-    if (count < most) return { upperBound, count: most };
-    if (count > most) most = count;
+    if (count < maxCount) return { upperBound, count: maxCount };
+    if (count > maxCount) maxCount = count;
     return { upperBound, count };
   });
 }

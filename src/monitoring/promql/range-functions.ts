@@ -71,17 +71,17 @@ export function extrapolatedRate(
   const isCounter = name !== 'delta';
   let increase = last - first;
   if (isCounter) for (const value of beforeResets) increase += value;
-  const sampled = (lastMs - firstMs) / 1000;
-  const between = sampled / (count - 1);
-  const threshold = between * 1.1;
+  const sampledSeconds = (lastMs - firstMs) / 1000;
+  const averageInterval = sampledSeconds / (count - 1);
+  const threshold = averageInterval * 1.1;
   let toStart = (firstMs - fromMs) / 1000;
   let toEnd = (toMs - lastMs) / 1000;
-  if (version === 3 && toStart >= threshold) toStart = between / 2;
+  if (version === 3 && toStart >= threshold) toStart = averageInterval / 2;
   if (isCounter && increase > 0 && first >= 0)
-    toStart = Math.min(toStart, sampled * (first / increase));
-  if (version === 2 && toStart >= threshold) toStart = between / 2;
-  if (toEnd >= threshold) toEnd = between / 2;
-  const factor = (sampled + toStart + toEnd) / sampled;
+    toStart = Math.min(toStart, sampledSeconds * (first / increase));
+  if (version === 2 && toStart >= threshold) toStart = averageInterval / 2;
+  if (toEnd >= threshold) toEnd = averageInterval / 2;
+  const factor = (sampledSeconds + toStart + toEnd) / sampledSeconds;
   return increase * (name === 'rate' ? factor / ((toMs - fromMs) / 1000) : factor);
 }
 
@@ -115,15 +115,15 @@ function regression({ timesMs, values }: Window, atMs: number) {
 /** Compensated summation (Kahan and Neumaier). */
 export function kahanSum(values: readonly number[]): number {
   let total = 0;
-  let lost = 0;
+  let compensation = 0;
   for (const value of values) {
     const next = total + value;
-    if (!Number.isFinite(next)) lost = 0;
-    else if (Math.abs(total) >= Math.abs(value)) lost += total - next + value;
-    else lost += value - next + total;
+    if (!Number.isFinite(next)) compensation = 0;
+    else if (Math.abs(total) >= Math.abs(value)) compensation += total - next + value;
+    else compensation += value - next + total;
     total = next;
   }
-  return total + lost;
+  return total + compensation;
 }
 
 export function mean(values: readonly number[]): number {
@@ -136,13 +136,13 @@ export function mean(values: readonly number[]): number {
 
 function variance(values: readonly number[]): number {
   let average = 0;
-  let squares = 0;
+  let sumOfSquares = 0;
   for (const [index, value] of values.entries()) {
     const delta = value - average;
     average += delta / (index + 1);
-    squares += delta * (value - average);
+    sumOfSquares += delta * (value - average);
   }
-  return squares / values.length;
+  return sumOfSquares / values.length;
 }
 
 function extremeValue(

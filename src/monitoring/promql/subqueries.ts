@@ -51,9 +51,10 @@ export class SubqueryCache {
     const { firstMs, toMs, stepMs } = steps;
     if ((toMs - firstMs) / stepMs < minCachedSteps || !readsOnlyThePast(subquery))
       return subqueryWindows(steps);
-    const known = this.#cached.get(subquery);
-    const isReusable = known !== undefined && known.firstMs <= firstMs && firstMs <= known.nextMs;
-    const cached = isReusable ? known : { firstMs, nextMs: firstMs, windows: new Map() };
+    const existing = this.#cached.get(subquery);
+    const isReusable =
+      existing !== undefined && existing.firstMs <= firstMs && firstMs <= existing.nextMs;
+    const cached = isReusable ? existing : { firstMs, nextMs: firstMs, windows: new Map() };
     // Remove the entry while it is extended: if a step throws, its windows are incomplete.
     this.#cached.delete(subquery);
     const settledMs = Math.min(toMs, queryMs - this.#settleMs - 1);

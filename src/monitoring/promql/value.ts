@@ -35,12 +35,12 @@ export function withoutName(labels: Labels): Labels {
 }
 
 export function pickLabels(labels: Labels, names: readonly string[]): Labels {
-  const kept: Record<string, string> = {};
+  const picked: Record<string, string> = {};
   for (const name of names) {
     const value = labels[name];
-    if (value !== undefined && value !== '') kept[name] = value;
+    if (value !== undefined && value !== '') picked[name] = value;
   }
-  return kept;
+  return picked;
 }
 
 export function omitLabels(labels: Labels, names: readonly string[]): Labels {

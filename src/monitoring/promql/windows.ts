@@ -47,15 +47,15 @@ export function endsOf(
   while (start < end && values[start] === null) start++;
   while (start < end && values[end] === null) end--;
   if (start >= end) return undefined;
-  let breaks = newResetIndex(start);
+  let resetIndex = newResetIndex(start);
   if (end - start >= minIndexed) {
-    breaks = resetIndexes.get(series) ?? newResetIndex(0);
-    resetIndexes.set(series, breaks);
+    resetIndex = resetIndexes.get(series) ?? newResetIndex(0);
+    resetIndexes.set(series, resetIndex);
   }
   // The last sample of a series can still be replaced, so it is never indexed.
-  extendResetIndex(breaks, values, end);
+  extendResetIndex(resetIndex, values, end);
   const isInside = (index: number): boolean => index > start && index < end;
-  const beforeResets = breaks.resets
+  const beforeResets = resetIndex.resets
     .filter(({ index }) => isInside(index))
     .map((one) => one.before);
   const last = values[end] as number;
@@ -63,7 +63,7 @@ export function endsOf(
   while (values[previous] === null) previous--;
   if (last < (values[previous] as number)) beforeResets.push(values[previous] as number);
   return {
-    count: end - start + 1 - breaks.stale.filter(isInside).length,
+    count: end - start + 1 - resetIndex.stale.filter(isInside).length,
     first: values[start] as number,
     last,
     firstMs: timesMs[start] as number,
@@ -79,18 +79,18 @@ const newResetIndex = (scanned: number): ResetIndex => ({
   resets: [],
 });
 
-function extendResetIndex(breaks: ResetIndex, values: Series['values'], to: number): void {
-  let { scanned: index, previous } = breaks;
+function extendResetIndex(resetIndex: ResetIndex, values: Series['values'], to: number): void {
+  let { scanned: index, previous } = resetIndex;
   for (; index < to; index++) {
     const value = values[index] as number | null;
-    if (value === null) breaks.stale.push(index);
+    if (value === null) resetIndex.stale.push(index);
     else {
-      if (value < previous) breaks.resets.push({ index, before: previous });
+      if (value < previous) resetIndex.resets.push({ index, before: previous });
       previous = value;
     }
   }
-  breaks.scanned = index;
-  breaks.previous = previous;
+  resetIndex.scanned = index;
+  resetIndex.previous = previous;
 }
 
 /** The index of the first time after this one, by binary search. */

@@ -188,7 +188,7 @@ export class RuleEvaluator {
       const series =
         rule.kind === 'record'
           ? recordedSamples(rule, samples)
-          : this.#alerted(rule, state, samples, atMs);
+          : this.#updateAlerts(rule, state, samples, atMs);
       const count = rule.kind === 'record' ? series.length : state.active.size;
       if (limit > 0 && count > limit) {
         state.active = new Map();
@@ -205,28 +205,32 @@ export class RuleEvaluator {
     }
   }
 
-  #alerted(
+  #updateAlerts(
     rule: AlertRule,
     state: RuleState,
     samples: readonly Sample[],
     atMs: number,
   ): readonly Sample[] {
-    const holding = new Map<string, Omit<ActiveAlert, 'alert'>>();
+    const matching = new Map<string, Omit<ActiveAlert, 'alert'>>();
     for (const sample of samples) {
-      const own = withoutName(sample.labels);
+      const sampleLabels = withoutName(sample.labels);
       const text = (template: string): string =>
-        this.#expanded(template, sample.labels, sample.value, atMs);
-      const texts = (templates: Labels): Labels =>
+        this.#expand(template, sample.labels, sample.value, atMs);
+      const expandAll = (templates: Labels): Labels =>
         Object.fromEntries(Object.entries(templates).map(([name, one]) => [name, text(one)]));
-      const labels = withoutEmptyLabels({ ...own, ...texts(rule.labels), alertname: rule.name });
+      const labels = withoutEmptyLabels({
+        ...sampleLabels,
+        ...expandAll(rule.labels),
+        alertname: rule.name,
+      });
       const key = labelsKey(labels);
-      if (holding.has(key)) throw new UserError(`two alerts of ${rule.name} have the same labels`);
-      holding.set(key, { labels, annotations: texts(rule.annotations), value: sample.value });
+      if (matching.has(key)) throw new UserError(`two alerts of ${rule.name} have the same labels`);
+      matching.set(key, { labels, annotations: expandAll(rule.annotations), value: sample.value });
     }
     const next = new Map<string, ActiveAlert>();
-    for (const key of new Set([...state.active.keys(), ...holding.keys()])) {
+    for (const key of new Set([...state.active.keys(), ...matching.keys()])) {
       const before = state.active.get(key);
-      const now = holding.get(key);
+      const now = matching.get(key);
       const alert = nextAlert(
         before?.alert ?? newAlert(rule.forMs, rule.keepFiringForMs),
         now !== undefined,
@@ -245,7 +249,7 @@ export class RuleEvaluator {
     ]);
   }
 
-  #expanded(template: string, labels: Labels, value: number, atMs: number): string {
+  #expand(template: string, labels: Labels, value: number, atMs: number): string {
     return expandTemplate(template, {
       labels,
       value,
@@ -275,10 +279,14 @@ export function recordedSamples(
 ): readonly Sample[] {
   const seen = new Set<string>();
   return samples.map(({ labels, value }) => {
-    const own = withoutEmptyLabels({ ...labels, ...rule.labels, [metricName]: rule.name });
-    const key = labelsKey(own);
+    const recordedLabels = withoutEmptyLabels({
+      ...labels,
+      ...rule.labels,
+      [metricName]: rule.name,
+    });
+    const key = labelsKey(recordedLabels);
     if (seen.has(key)) throw new UserError(`two results of ${rule.name} have the same labels`);
     seen.add(key);
-    return { labels: own, value };
+    return { labels: recordedLabels, value };
   });
 }

@@ -7,7 +7,7 @@ export function formatShortest(value: number): string {
   if (value === 0) return '0';
   const [digits = '', exponent = ''] = value.toExponential().split('e');
   const power = Number(exponent);
-  return power < -4 || power >= 6 ? scientific(digits, power) : fixedDigits(value);
+  return power < -4 || power >= 6 ? formatScientific(digits, power) : fixedDigits(value);
 }
 
 /** Go's `%.4g`: a number of significant digits, without trailing zeros. */
@@ -17,7 +17,8 @@ export function formatGeneral(value: number, precision: number): string {
   const significantDigits = Math.max(precision, 1);
   const [digits = '', exponent = ''] = formatExponential(value, significantDigits - 1).split('e');
   const power = Number(exponent);
-  if (power < -4 || power >= significantDigits) return scientific(trimTrailingZeros(digits), power);
+  if (power < -4 || power >= significantDigits)
+    return formatScientific(trimTrailingZeros(digits), power);
   return trimTrailingZeros(formatFixed(value, Math.max(0, significantDigits - 1 - power)));
 }
 
@@ -25,9 +26,9 @@ export function formatGeneral(value: number, precision: number): string {
 function formatExponential(value: number, decimals: number): string {
   const rounded = value.toExponential(decimals);
   const [exact = '', power = ''] = value.toExponential(100).split('e');
-  const kept = exact.slice(0, exact.indexOf('.') + 1 + decimals).replace(/\.$/, '');
+  const truncated = exact.slice(0, exact.indexOf('.') + 1 + decimals).replace(/\.$/, '');
   const rest = exact.slice(exact.indexOf('.') + 1 + decimals);
-  return /^50*$/.test(rest) && /[02468]$/.test(kept) ? `${kept}e${power}` : rounded;
+  return /^50*$/.test(rest) && /[02468]$/.test(truncated) ? `${truncated}e${power}` : rounded;
 }
 
 /** Like `toFixed`, but rounds half to even and supports numbers of any size. */
@@ -37,16 +38,16 @@ function formatFixed(value: number, decimals: number): string {
     return decimals === 0 ? whole : `${whole}.${'0'.repeat(decimals)}`;
   }
   const exact = value.toFixed(100);
-  const kept = exact.slice(0, exact.indexOf('.') + 1 + decimals).replace(/\.$/, '');
+  const truncated = exact.slice(0, exact.indexOf('.') + 1 + decimals).replace(/\.$/, '');
   const rest = exact.slice(exact.indexOf('.') + 1 + decimals);
-  return /^50*$/.test(rest) && /[02468]$/.test(kept) ? kept : value.toFixed(decimals);
+  return /^50*$/.test(rest) && /[02468]$/.test(truncated) ? truncated : value.toFixed(decimals);
 }
 
 function formatNonFinite(value: number): string {
   return Number.isNaN(value) ? 'NaN' : value > 0 ? '+Inf' : '-Inf';
 }
 
-function scientific(digits: string, power: number): string {
+function formatScientific(digits: string, power: number): string {
   return `${digits}e${power < 0 ? '-' : '+'}${String(Math.abs(power)).padStart(2, '0')}`;
 }
 
@@ -96,7 +97,7 @@ function formatVerb(verb: string, arg: unknown, precision: number | undefined): 
       return formatFixed(arg, precision ?? 6);
     case 'e': {
       const [digits = '', power = ''] = formatExponential(arg, precision ?? 6).split('e');
-      return scientific(digits, Number(power));
+      return formatScientific(digits, Number(power));
     }
     case 'g':
       return precision === undefined ? formatShortest(arg) : formatGeneral(arg, precision);

@@ -125,7 +125,7 @@ function readRule(node: YamlNode, groupLabels: Labels, version: 2 | 3): Rule {
   if (!name || (record !== undefined && alert !== undefined))
     return node.reject('a rule needs either `record` or `alert`');
   const text = rule.expr.text() ?? node.reject(`the rule ${name} has no \`expr\``);
-  const expression = rule.expr.located(() => parseExpression(text, version));
+  const expression = rule.expr.withLocation(() => parseExpression(text, version));
   if (!['vector', 'scalar'].includes(typeOf(expression)))
     rule.expr.reject(`the expression of ${name} is a range vector; aggregate it, as in rate(...)`);
   const labels = { ...groupLabels, ...readLabels(rule.labels, version) };
@@ -141,7 +141,7 @@ function readRule(node: YamlNode, groupLabels: Labels, version: 2 | 3): Rule {
   }
   for (const value of [...rule.labels.entries().values(), ...rule.annotations.entries().values()]) {
     const template = value.text() ?? '';
-    value.located(() => validateTemplate(template));
+    value.withLocation(() => validateTemplate(template));
   }
   return {
     kind: 'alert',

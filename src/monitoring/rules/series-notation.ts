@@ -29,16 +29,16 @@ export function parseValues(text: string): readonly (number | null | undefined)[
   for (const part of text.trim().split(/\s+/)) {
     if (part === '') continue;
     if (part.startsWith('{{')) throw new UserError('native histograms are not supported');
-    const [, word, start, step, times] = itemPattern.exec(part) ?? [];
-    if (word === undefined && start === undefined)
+    const [, keyword, start, step, times] = itemPattern.exec(part) ?? [];
+    if (keyword === undefined && start === undefined)
       throw new UserError(
         `"${part}" is not a value of a series; write a number, 0+60x10, _ or stale`,
       );
     const count = times === undefined ? 0 : Number(times);
     if (values.length + count > 1_000_000)
       throw new UserError(`"${part}" has more than a million values; use fewer`);
-    if (word !== undefined) {
-      const value = word === '_' ? undefined : null;
+    if (keyword !== undefined) {
+      const value = keyword === '_' ? undefined : null;
       for (let index = 0; index < Math.max(count, 1); index++) values.push(value);
       continue;
     }

@@ -54,17 +54,17 @@ function toNumber(value: unknown): number {
   return parsed;
 }
 
-const less = (a: unknown, b: unknown): boolean =>
+const isLess = (a: unknown, b: unknown): boolean =>
   typeof a === 'number' && typeof b === 'number' ? a < b : toText(a) < toText(b);
 
 const comparisonFunctions: TemplateFunctions = {
   eq: (a, ...others) => others.some((b) => a === b),
   ne: (a, b) => a !== b,
-  lt: less,
+  lt: isLess,
   // As in Go, `gt`, `le` and `ge` are derived from `lt` and `eq`, which matters for NaN.
-  gt: (a, b) => !(less(a, b) || a === b),
-  le: (a, b) => less(a, b) || a === b,
-  ge: (a, b) => !less(a, b),
+  gt: (a, b) => !(isLess(a, b) || a === b),
+  le: (a, b) => isLess(a, b) || a === b,
+  ge: (a, b) => !isLess(a, b),
   not: (a) => !a,
   and: (...all) => all.find((one) => !one) ?? all.at(-1),
   or: (...all) => all.find(Boolean) ?? all.at(-1),

@@ -50,22 +50,24 @@ const keywords = 'true false nil define template block break continue';
 export function validateTemplate(template: string): void {
   // Named templates are not implemented, and their `end` would look like an error.
   if (!template.includes('{{') || /\{\{-?\s*(define|block)\b/.test(template)) return;
-  const wordsOf = (nodes: readonly Node[]): readonly string[] =>
+  const tokensOf = (nodes: readonly Node[]): readonly string[] =>
     nodes.flatMap((node) => {
       if (node.kind === 'text') return [];
       if (node.kind === 'output') return node.pipeline;
-      return [...node.pipeline, ...wordsOf(node.then), ...wordsOf(node.otherwise)];
+      return [...node.pipeline, ...tokensOf(node.then), ...tokensOf(node.otherwise)];
     });
-  const words = wordsOf(parseTemplate(template));
+  const allTokens = tokensOf(parseTemplate(template));
   const names = new Set([
     ...Object.keys(templateFunctions(() => [])),
     ...`${unimplementedFunctions} ${keywords} $labels $value $externalLabels $externalURL`.split(
       ' ',
     ),
-    ...words.filter((_, index) => words[index + 1] === ':=' || words[index + 1] === ','),
+    ...allTokens.filter(
+      (_, index) => allTokens[index + 1] === ':=' || allTokens[index + 1] === ',',
+    ),
   ]);
-  for (const word of words) {
-    const name = /^(\$|[a-zA-Z])\w+/.exec(word)?.[0];
+  for (const token of allTokens) {
+    const name = /^(\$|[a-zA-Z])\w+/.exec(token)?.[0];
     if (name !== undefined && !names.has(name))
       throw new UserError(
         `the template uses "${name}", which is not defined${suggestion(name, [...names])}`,
@@ -93,7 +95,7 @@ const templateCache = new Map<string, readonly Node[]>();
 function parseTemplate(template: string): readonly Node[] {
   let nodes = templateCache.get(template);
   if (nodes === undefined) {
-    nodes = new TemplateReader(template).whole();
+    nodes = new TemplateReader(template).parseAll();
     templateCache.set(template, nodes);
   }
   return nodes;
@@ -117,8 +119,9 @@ class TemplateReader {
       if (found === null) break;
       if (found[1] !== undefined) text = text.trimEnd();
       if (text !== '') parts.push({ text });
-      const inside = (found[2] ?? '').trim();
-      if (!inside.startsWith('/*')) parts.push({ action: inside.match(tokenPattern) ?? [] });
+      const actionText = (found[2] ?? '').trim();
+      if (!actionText.startsWith('/*'))
+        parts.push({ action: actionText.match(tokenPattern) ?? [] });
       trims = found[3] !== undefined;
       rest = rest.slice(found.index + found[0].length);
     }
@@ -127,7 +130,7 @@ class TemplateReader {
     this.#parts = parts;
   }
 
-  whole(): readonly Node[] {
+  parseAll(): readonly Node[] {
     const nodes = this.#nodes();
     if (this.#next < this.#parts.length) throw new UserError('there is an unexpected `end`');
     return nodes;
@@ -140,11 +143,11 @@ class TemplateReader {
       const part = this.#parts[this.#next] as { text?: string; action?: readonly string[] };
       if (part.text !== undefined) nodes.push({ kind: 'text', text: part.text });
       else {
-        const [word = '', ...others] = part.action ?? [];
-        if (word === 'end' || word === 'else') return nodes;
-        if (word === 'if' || word === 'with' || word === 'range') {
+        const [keyword = '', ...others] = part.action ?? [];
+        if (keyword === 'end' || keyword === 'else') return nodes;
+        if (keyword === 'if' || keyword === 'with' || keyword === 'range') {
           this.#next++;
-          nodes.push(this.#block(word, others));
+          nodes.push(this.#block(keyword, others));
           continue;
         }
         nodes.push({ kind: 'output', pipeline: part.action ?? [] });
@@ -156,8 +159,8 @@ class TemplateReader {
 
   #block(kind: 'if' | 'with' | 'range', pipeline: readonly string[]): Node {
     const then = this.#nodes();
-    const [word, ...others] = this.#action();
-    if (word === 'end') return { kind, pipeline, then, otherwise: [] };
+    const [keyword, ...others] = this.#action();
+    if (keyword === 'end') return { kind, pipeline, then, otherwise: [] };
     const [nested, ...condition] = others;
     if (nested === 'if' || nested === 'with')
       return { kind, pipeline, then, otherwise: [this.#block(nested, condition)] };
@@ -263,8 +266,8 @@ function commandValue(
 }
 
 function operandValue(reader: TokenReader, dot: unknown, context: Context): unknown {
-  const word = reader.tokens[reader.next++] as string;
-  if (word === '(') {
+  const token = reader.tokens[reader.next++] as string;
+  if (token === '(') {
     const value = pipelineValue(reader, dot, context);
     if (reader.tokens[reader.next++] !== ')') throw new UserError('a bracket is not closed');
     const field = reader.tokens[reader.next];
@@ -272,20 +275,20 @@ function operandValue(reader: TokenReader, dot: unknown, context: Context): unkn
     reader.next++;
     return fieldOf(value, field.slice(1).split('.'));
   }
-  if (word.startsWith('"')) return unquote(word) ?? word;
-  if (word.startsWith('`')) return word.slice(1, -1);
-  if (word === 'true' || word === 'false') return word === 'true';
-  if (word === 'nil') return undefined;
-  if (word === '.') return dot;
-  if (word.startsWith('.')) return fieldOf(dot, word.slice(1).split('.'));
-  if (word.startsWith('$')) {
-    const [name = '', ...fields] = word.split('.');
+  if (token.startsWith('"')) return unquote(token) ?? token;
+  if (token.startsWith('`')) return token.slice(1, -1);
+  if (token === 'true' || token === 'false') return token === 'true';
+  if (token === 'nil') return undefined;
+  if (token === '.') return dot;
+  if (token.startsWith('.')) return fieldOf(dot, token.slice(1).split('.'));
+  if (token.startsWith('$')) {
+    const [name = '', ...fields] = token.split('.');
     if (!context.variables.has(name)) throw new UserError(`undefined variable "${name}"`);
     return fieldOf(context.variables.get(name), fields);
   }
-  if (/^[a-zA-Z]\w*$/.test(word)) return context.functions[word]?.();
-  const number = Number(word);
-  if (Number.isNaN(number)) throw new UserError(`"${word}" is not a value`);
+  if (/^[a-zA-Z]\w*$/.test(token)) return context.functions[token]?.();
+  const number = Number(token);
+  if (Number.isNaN(number)) throw new UserError(`"${token}" is not a value`);
   return number;
 }
 

@@ -43,12 +43,12 @@ export function readTestFile(text: string, file: string) {
     'tests',
   ]);
   const everyMs = fields.evaluation_interval.durationMs() || 60_000;
-  const groupOrder = fields.group_eval_order.texts();
+  const groupOrder = fields.group_eval_order.strings();
   const repeated = groupOrder.find((name, index) => groupOrder.indexOf(name) !== index);
   if (repeated !== undefined)
     fields.group_eval_order.reject(`\`group_eval_order\` has "${repeated}" twice`);
   return {
-    ruleFiles: fields.rule_files.texts(),
+    ruleFiles: fields.rule_files.strings(),
     everyMs,
     groupOrder,
     isFuzzy: fields.fuzzy_compare.boolean() ?? false,
@@ -78,7 +78,7 @@ function readTest(node: YamlNode, index: number, everyMs: number): UnitTest {
     series: test.input_series.items().map((item) => {
       const { series, values } = item.fields('an input series', ['series', 'values']);
       const [name, numbers] = [series.text() ?? '', values.text() ?? ''];
-      return item.located(() => ({ labels: parseLabels(name), values: parseValues(numbers) }));
+      return item.withLocation(() => ({ labels: parseLabels(name), values: parseValues(numbers) }));
     }),
     externalLabels: test.external_labels.labels(),
     externalUrl: test.external_url.text() ?? '',
@@ -118,7 +118,7 @@ function readSample(node: YamlNode): Sample {
   if (Number.isNaN(number) && !/^\.nan$/i.test(text))
     value.reject(`\`value\` is "${text}"; it must be a number, .inf or .nan`);
   return {
-    labels: /^\s*(\{\s*\})?\s*$/.test(series) ? {} : labels.located(() => parseLabels(series)),
+    labels: /^\s*(\{\s*\})?\s*$/.test(series) ? {} : labels.withLocation(() => parseLabels(series)),
     value: number,
   };
 }

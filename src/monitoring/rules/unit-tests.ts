@@ -34,13 +34,13 @@ export function runUnitTests(
   version: 2 | 3 = 2,
 ): readonly UnitTestResult[] {
   const { tests, everyMs, groupOrder, isFuzzy } = readTestFile(text, 'the test file');
-  const place = ({ name }: RuleGroup): number => {
+  const orderOf = ({ name }: RuleGroup): number => {
     const index = groupOrder.indexOf(name);
     return index < 0 ? groupOrder.length : index;
   };
   // As in promtool, all groups are evaluated at the interval of the tests.
   const groups = [...rules]
-    .sort((a, b) => place(a) - place(b))
+    .sort((a, b) => orderOf(a) - orderOf(b))
     .map((group) => ({ ...group, intervalMs: undefined }));
   return tests.map((test) => ({
     name: test.name,
@@ -112,43 +112,47 @@ function checkQuery(
   options: RuleOptions,
   isFuzzy: boolean,
 ): readonly string[] {
-  const what = `${text} at ${describeDuration(atMs)}`;
+  const label = `${text} at ${describeDuration(atMs)}`;
   let value: ReturnType<typeof evaluate>;
   try {
     value = evaluate(text, store, atMs, options);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return [`${what}: ${error.message}`];
+    return [`${label}: ${error.message}`];
   }
   if (value.type !== 'vector' && value.type !== 'scalar')
-    return [`${what}: the result is not an instant vector`];
+    return [`${label}: the result is not an instant vector`];
   const found = value.type === 'scalar' ? [{ labels: {}, value: value.value }] : value.samples;
   // promtool compares values exactly; with `fuzzy_compare` it ignores the last bit.
   const describe = (sample: Sample): string => {
-    const near = expected.find(
+    const closeMatch = expected.find(
       (one) =>
         isFuzzy && Math.abs(one.value - sample.value) <= Math.abs(one.value) * Number.EPSILON,
     );
-    return `${describeLabels(withoutEmptyLabels(sample.labels))} ${(near ?? sample).value}`;
+    return `${describeLabels(withoutEmptyLabels(sample.labels))} ${(closeMatch ?? sample).value}`;
   };
-  const failures = describeDifference(what, expected.map(describe), found.map(describe));
+  const failures = describeDifference(label, expected.map(describe), found.map(describe));
   if (
     failures.length === 0 &&
     options.version === 2 &&
     found.some((one) => Number.isNaN(one.value))
   )
-    return [`${what}: promtool 2 does not accept NaN as equal to NaN`];
+    return [`${label}: promtool 2 does not accept NaN as equal to NaN`];
   return failures;
 }
 
 function describeDifference(
-  what: string,
+  label: string,
   expected: readonly string[],
   found: readonly string[],
 ): readonly string[] {
-  const [wanted, got] = [[...expected].sort(), [...found].sort()];
-  if (wanted.length === got.length && wanted.every((one, index) => one === got[index])) return [];
+  const [sortedExpected, sortedFound] = [[...expected].sort(), [...found].sort()];
+  if (
+    sortedExpected.length === sortedFound.length &&
+    sortedExpected.every((one, index) => one === sortedFound[index])
+  )
+    return [];
   const list = (texts: readonly string[]): string =>
     texts.length === 0 ? 'nothing' : texts.join('; ');
-  return [`${what}: expected ${list(wanted)}, found ${list(got)}`];
+  return [`${label}: expected ${list(sortedExpected)}, found ${list(sortedFound)}`];
 }

@@ -106,9 +106,9 @@ export class NodeMetrics {
   }
 
   /** The metrics under the simulator's native names, without `up`. A counter appears with its first event. */
-  ownMetrics(buckets: readonly number[]): readonly ScrapedMetric[] {
-    const metric = (name: string, value: number, own?: Labels): ScrapedMetric => ({
-      labels: { ...this.target, ...own, [metricName]: name },
+  nativeMetrics(buckets: readonly number[]): readonly ScrapedMetric[] {
+    const metric = (name: string, value: number, extraLabels?: Labels): ScrapedMetric => ({
+      labels: { ...this.target, ...extraLabels, [metricName]: name },
       value,
       isCounter: name !== 'requests_in_flight',
     });

@@ -18,9 +18,9 @@ export function openMetrics(store: SeriesStore, epochMs = 0): string {
   for (const series of store.all()) {
     const name = series.labels[metricName] ?? '';
     const [type, family] = familyOf(name);
-    const known = families.get(family);
-    if (known === undefined) families.set(family, { type, series: [series] });
-    else known.series.push(series);
+    const existing = families.get(family);
+    if (existing === undefined) families.set(family, { type, series: [series] });
+    else existing.series.push(series);
   }
   const lines: string[] = [];
   for (const [family, { type, series }] of [...families].sort(([a], [b]) => (a < b ? -1 : 1))) {
@@ -43,10 +43,10 @@ function familyOf(name: string): readonly [type: string, family: string] {
 }
 
 function sampleName({ [metricName]: name = '', ...labels }: Labels): string {
-  const inside = Object.entries(labels)
+  const labelPairs = Object.entries(labels)
     .map(
       ([label, value]) => `${label}="${value.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`,
     )
     .join(',');
-  return inside === '' ? name : `${name}{${inside}}`;
+  return labelPairs === '' ? name : `${name}{${labelPairs}}`;
 }

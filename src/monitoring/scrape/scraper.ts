@@ -103,7 +103,7 @@ export class TrafficScraper {
         value: Number(node.isUp),
         isCounter: false,
       },
-      ...(node.isUp ? node.ownMetrics(this.#buckets) : []).filter(
+      ...(node.isUp ? node.nativeMetrics(this.#buckets) : []).filter(
         ({ labels }) => !replaces.includes(labels[metricName] as string),
       ),
       ...(this.#exporter?.read(node, this.#nextUs) ?? []),

@@ -26,16 +26,16 @@ export function seriesCsv(store: SeriesStore): string {
  * in column names.
  */
 function headersOf(labels: readonly string[]): readonly string[] {
-  const taken = new Set(['metric', 'time_ms', 'value']);
+  const usedNames = new Set(['metric', 'time_ms', 'value']);
   const others = new Set(labels.map((label) => label.toLowerCase()));
   return labels.map((label) => {
     let header = label;
     while (
-      taken.has(header.toLowerCase()) ||
+      usedNames.has(header.toLowerCase()) ||
       (header !== label && others.has(header.toLowerCase()))
     )
       header = `label_${header}`;
-    taken.add(header.toLowerCase());
+    usedNames.add(header.toLowerCase());
     return header;
   });
 }
@@ -53,10 +53,10 @@ export function seriesJsonLines(store: SeriesStore): string {
   return store
     .all()
     .map(({ labels, timesMs, values }) => {
-      const plain = values.map((value) =>
+      const jsonValues = values.map((value) =>
         value === null || Number.isFinite(value) ? value : numberText(value),
       );
-      return `${JSON.stringify({ labels, timesMs, values: plain })}\n`;
+      return `${JSON.stringify({ labels, timesMs, values: jsonValues })}\n`;
     })
     .join('');
 }

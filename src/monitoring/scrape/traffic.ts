@@ -39,7 +39,7 @@ const noLabels: Labels = {};
 
 /** Translates the marks, messages and crashes of a run into events. */
 export function trafficListener(emit: (event: TrafficEvent) => void): Required<RunListener> {
-  const open = new Map<NodeId, Map<string, Request>>();
+  const openRequests = new Map<NodeId, Map<string, Request>>();
   return {
     effect: (effect, node, atUs) => {
       if (effect.type === 'send') {
@@ -47,26 +47,26 @@ export function trafficListener(emit: (event: TrafficEvent) => void): Required<R
         emit({ type: 'count', node, atUs, count: 1, metric: 'messages_sent_total', labels });
       }
       if (effect.type !== 'mark') return;
-      const meaning = classifyMark(effect);
-      if (meaning.type === 'counts') {
-        emit({ type: 'count', node, atUs, count: 1, metric: meaning.metric, labels: noLabels });
+      const role = classifyMark(effect);
+      if (role.type === 'counts') {
+        emit({ type: 'count', node, atUs, count: 1, metric: role.metric, labels: noLabels });
         return;
       }
-      const requests = open.get(node) ?? new Map<string, Request>();
-      open.set(node, requests);
-      const known = requests.get(meaning.call);
+      const requests = openRequests.get(node) ?? new Map<string, Request>();
+      openRequests.set(node, requests);
+      const existing = requests.get(role.call);
       // A second start of the same operation counts as the same request.
-      if (meaning.type === 'begins' && known === undefined) {
+      if (role.type === 'begins' && existing === undefined) {
         const request = { beganUs: atUs };
-        requests.set(meaning.call, request);
+        requests.set(role.call, request);
         emit({ type: 'begin', node, atUs, count: 1, request });
-      } else if (meaning.type === 'ends' && known !== undefined) {
-        requests.delete(meaning.call);
-        emit({ type: 'end', node, atUs, count: 1, request: known, code: meaning.code });
+      } else if (role.type === 'ends' && existing !== undefined) {
+        requests.delete(role.call);
+        emit({ type: 'end', node, atUs, count: 1, request: existing, code: role.code });
       }
     },
     crashed: (node, atUs) => {
-      open.delete(node);
+      openRequests.delete(node);
       emit({ type: 'crash', node, atUs });
     },
     isUp: (node, isUp, atUs) => emit({ type: 'up', node, atUs, isUp }),

@@ -64,7 +64,7 @@ interface Rejected extends Undecided {
   readonly refused: CompositionError;
 }
 
-const isRejected = (known: object): boolean => 'refused' in known;
+const isRejected = (state: object): boolean => 'refused' in state;
 const recordRejection = compute(({ error, input }: Caught<Undecided>): Rejected => {
   return { ...input, refused: error };
 });
@@ -77,9 +77,9 @@ function collectingCall(part: Task & WithId, phase?: Phase): Task {
   const call = task(
     service,
     ({ data }: Undecided) => inputOf(part, data),
-    (answer, { data, outputs }: Undecided): Undecided => {
-      const own = output === undefined ? answer : output(answer as never, data as never);
-      return { data, outputs: [...outputs, own] };
+    (response, { data, outputs }: Undecided): Undecided => {
+      const taskOutput = output === undefined ? response : output(response as never, data as never);
+      return { data, outputs: [...outputs, taskOutput] };
     },
   );
   return { ...call, ...(phase !== undefined && { phase }), ...(id !== undefined && { id }) };
@@ -90,13 +90,13 @@ function decisionCall(phase: Phase, part: Task & WithId): Task {
   const sendDecision = task(
     part.service,
     ({ data }: Undecided) => inputOf(part, data),
-    (_, known) => known,
+    (_, state) => state,
   );
   return { ...sendDecision, phase, ...(part.id !== undefined && { id: `${part.id}-${phase}` }) };
 }
 
 /** Selects the first of several equal outputs. */
-const firstOutput = compute(([known]: readonly unknown[]) => known);
+const firstOutput = compute(([state]: readonly unknown[]) => state);
 
 const protocols: Readonly<
   Record<Spans, Readonly<Record<'ask' | 'keep' | 'undo', (parts: readonly Task[]) => Composition>>>
@@ -138,10 +138,10 @@ export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Seq
         `an atomic step has the part ${JSON.stringify(one) ?? typeof one}; it takes a list of tasks, such as [task("stock"), task("payments")]`,
       );
   const services = all.map(({ service }) => service);
-  const twice = services.find((one, index) => services.indexOf(one) !== index);
-  if (twice !== undefined)
+  const duplicate = services.find((one, index) => services.indexOf(one) !== index);
+  if (duplicate !== undefined)
     throw new UserError(
-      `an atomic step calls ${JSON.stringify(twice)} twice, which would deadlock; merge the two calls`,
+      `an atomic step calls ${JSON.stringify(duplicate)} twice, which would deadlock; merge the two calls`,
     );
   if (!atomicProtocols.includes(spans))
     throw new UserError(
@@ -152,7 +152,7 @@ export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Seq
     attempt(ask(parts)).catch(recordRejection),
     sequence(
       wait(within),
-      compute((known: Undecided): Rejected => ({ ...known, refused: timeoutError })),
+      compute((state: Undecided): Rejected => ({ ...state, refused: timeoutError })),
     ),
   );
   const lastResponse =
@@ -179,6 +179,10 @@ export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Seq
   );
   // Services identify the atomic step by its key, so its id is derived from a task's id and stays the same when a new
   // release moves the task.
-  const named = (all as readonly WithId[]).find(({ id }) => id !== undefined);
-  return { ...composition, spans, ...(named !== undefined && { id: `${named.id}-atomic` }) };
+  const firstWithId = (all as readonly WithId[]).find(({ id }) => id !== undefined);
+  return {
+    ...composition,
+    spans,
+    ...(firstWithId !== undefined && { id: `${firstWithId.id}-atomic` }),
+  };
 }

@@ -56,19 +56,19 @@ const directoryById: Directory = {
  *
  *     createActor(compile(composition, 'order').machine, { input: { key: 'k1', data } })
  *
- * The family names of forEach items have the prefix `each`, or another one if a node has several compositions.
+ * The family names of forEach items have the prefix `itemFamily`, or another one if a node has several compositions.
  */
 export function compile(
   composition: Composition,
   id: string,
   directory: Directory = directoryById,
-  each = 'each',
+  itemFamily = 'each',
 ): Compiled {
   const families: Record<string, CompiledPart> = {};
   // XState uses dots as path separators.
   const machineId = id.replaceAll(/[^A-Za-z0-9_-]/g, '-');
-  const own = compilePart(composition, machineId, each, directory, families);
-  return { ...own, families };
+  const compiled = compilePart(composition, machineId, itemFamily, directory, families);
+  return { ...compiled, families };
 }
 
 function compilePart(

@@ -33,13 +33,13 @@ export function defineComposition(
 export function registryWith<TService extends string, TId extends string>(
   services: Omit<Services<TService>, 'nodes'>,
   compositions: Readonly<Record<TId, unknown>>,
-  desk: (id: TId) => Address | readonly Address[],
+  dispatcherAddress: (id: TId) => Address | readonly Address[],
 ): Omit<Services<TService | TId>, 'nodes'> {
-  const own = Object.keys(compositions) as TId[];
-  const ids: readonly (TService | TId)[] = [...services.ids, ...own];
+  const compositionIds = Object.keys(compositions) as TId[];
+  const ids: readonly (TService | TId)[] = [...services.ids, ...compositionIds];
   const isService = (id: string): id is TService =>
     (services.ids as readonly string[]).includes(id);
-  for (const id of own) {
+  for (const id of compositionIds) {
     if ((services.ids as readonly string[]).includes(id))
       throw new UserError(`the composition ${id} has the same id as a service; rename it`);
     const all = ([compositions[id]].flat() as unknown[]).filter(isComposition);
@@ -54,8 +54,8 @@ export function registryWith<TService extends string, TId extends string>(
           `the composition ${id} has an atomic step over ${service}, which supports neither prepare nor compensation; make it a resource (withResources), or the last call of the step: { last: task("${service}") }`,
         );
   }
-  const deskOf = (id: string): Address | readonly Address[] => {
-    if ((own as readonly string[]).includes(id)) return desk(id as TId);
+  const dispatcherOf = (id: string): Address | readonly Address[] => {
+    if ((compositionIds as readonly string[]).includes(id)) return dispatcherAddress(id as TId);
     throw new UserError(`there is no service ${JSON.stringify(id)}${suggestion(id, ids)}`);
   };
   return {
@@ -64,15 +64,15 @@ export function registryWith<TService extends string, TId extends string>(
       if (isService(id)) return services.call(id, key, input);
       const call = { type: 'call', service: id, key } as const;
       const message = input === undefined ? call : { ...call, input };
-      return { type: 'send', to: deskOf(id), message };
+      return { type: 'send', to: dispatcherOf(id), message };
     },
     cancel(id, key) {
       if (isService(id)) return services.cancel(id, key);
-      return { type: 'send', to: deskOf(id), message: { type: 'cancel', service: id, key } };
+      return { type: 'send', to: dispatcherOf(id), message: { type: 'cancel', service: id, key } };
     },
     effects(id) {
       if (isService(id)) return services.effects(id);
-      deskOf(id);
+      dispatcherOf(id);
       // A composition is idempotent: its dispatcher returns the stored response for a known key.
       return 'once';
     },

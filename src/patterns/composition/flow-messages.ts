@@ -14,7 +14,7 @@ export interface Directory {
    * Requests a durable timer from the orchestrator, which replies under `key` when it expires. If absent, the flow uses
    * its own timer.
    */
-  wait?(key: string, law: Distribution): Send;
+  wait?(key: string, distribution: Distribution): Send;
   /** Whether a service executes a repeated request again. */
   effects?(id: string): ServiceEffects;
 }

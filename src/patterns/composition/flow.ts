@@ -82,13 +82,13 @@ export function callKey(
   at: Position,
   parts: ReadonlyMap<Position, WithId>,
 ): string {
-  let place = '';
+  let path = '';
   const root = parts.get('')?.id;
   let names: readonly string[] = root === undefined ? [] : [root];
   for (const segment of at.split('.')) {
-    names = [...names, segment === '*' ? `#${rounds[place]}` : segment];
-    place = place === '' ? segment : `${place}.${segment}`;
-    const id = parts.get(place)?.id;
+    names = [...names, segment === '*' ? `#${rounds[path]}` : segment];
+    path = path === '' ? segment : `${path}.${segment}`;
+    const id = parts.get(path)?.id;
     if (id !== undefined) names = [...names.filter((name) => name.startsWith('#')), id];
   }
   return `${key}:${names.join('.')}`;
@@ -100,16 +100,17 @@ export const stepNameOf = (key: string): string =>
 
 /** The {@link stepNameOf} of every call and wait of a composition. */
 export function stepNames(composition: Composition): ReadonlySet<string> {
-  const ofWhole = (root: Composition) => namesIn(root, root.kind === 'sequence' ? [] : ['1']);
-  const namesIn = (part: Composition, place: readonly string[]): readonly string[] => {
-    const own = part.id === undefined ? place : [...place.filter((name) => name === '#'), part.id];
-    if (part.kind === 'task' || part.kind === 'wait') return [own.join('.')];
-    if (part.kind === 'forEach') return ofWhole(part.body);
+  const namesInRoot = (root: Composition) => namesIn(root, root.kind === 'sequence' ? [] : ['1']);
+  const namesIn = (part: Composition, path: readonly string[]): readonly string[] => {
+    const partPath =
+      part.id === undefined ? path : [...path.filter((name) => name === '#'), part.id];
+    if (part.kind === 'task' || part.kind === 'wait') return [partPath.join('.')];
+    if (part.kind === 'forEach') return namesInRoot(part.body);
     return childrenOf(part).flatMap((inner, index) =>
-      namesIn(inner, [...own, part.kind === 'loop' ? '#' : String(index + 1)]),
+      namesIn(inner, [...partPath, part.kind === 'loop' ? '#' : String(index + 1)]),
     );
   };
-  return new Set(ofWhole(composition));
+  return new Set(namesInRoot(composition));
 }
 
 /** The key of the enclosing atomic step, which all its calls share as their transaction id. */
@@ -118,12 +119,12 @@ export function atomicKey(
   at: Position,
   parts: ReadonlyMap<Position, Composition>,
 ): string {
-  let place = at;
+  let position = at;
   for (;;) {
-    const part = parts.get(place);
-    if (place === '' || (part?.kind === 'sequence' && part.spans !== undefined))
-      return callKey(context, place, parts);
-    place = place.slice(0, Math.max(0, place.lastIndexOf('.')));
+    const part = parts.get(position);
+    if (position === '' || (part?.kind === 'sequence' && part.spans !== undefined))
+      return callKey(context, position, parts);
+    position = position.slice(0, Math.max(0, position.lastIndexOf('.')));
   }
 }
 

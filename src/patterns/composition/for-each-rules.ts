@@ -17,7 +17,7 @@ import type { ForEach } from './plan.ts';
 import {
   contextAction,
   type Enqueue,
-  failing,
+  failPart,
   type GuardArgs,
   type Params,
   type Parts,
@@ -41,19 +41,19 @@ export function forEachRules(parts: Parts) {
   const startItems = (
     context: FlowContext,
     { at, family }: Params,
-    open: ForEachProgress,
+    progress: ForEachProgress,
     enqueue: Enqueue,
   ): ForEachProgress => {
     const { concurrency } = forEachAt(at);
-    let { running } = open;
-    let next = Object.keys(open.outputs).length + running.length;
-    while (next < open.items.length && (concurrency === 0 || running.length < concurrency)) {
+    let { running } = progress;
+    let next = Object.keys(progress.outputs).length + running.length;
+    while (next < progress.items.length && (concurrency === 0 || running.length < concurrency)) {
       const key = `${keyOf(context, at)}.${next}`;
-      const input: FlowInput = { key, data: open.items[next] };
+      const input: FlowInput = { key, data: progress.items[next] };
       enqueue.emit(start(family, instanceName(key), input));
       running = [...running, next++];
     }
-    return { ...open, running };
+    return { ...progress, running };
   };
 
   const outputOfItem = (event: FlowEvent): Outcome => (event as Finished).output as Outcome;
@@ -61,13 +61,13 @@ export function forEachRules(parts: Parts) {
   /** Records the output of the item that this event reports as finished. */
   function withItem(context: FlowContext, event: FlowEvent, params: Params): FlowContext {
     const index = endedItem(context, event, params);
-    const open = context.items[params.at];
-    if (index === undefined || open === undefined) return context;
+    const progress = context.items[params.at];
+    if (index === undefined || progress === undefined) return context;
     const outcome = outputOfItem(event);
     const output = outcome.status === 'completed' ? outcome.output : null;
-    const outputs = { ...open.outputs, [index]: output };
-    const running = open.running.filter((one) => one !== index);
-    const items = { ...context.items, [params.at]: { ...open, outputs, running } };
+    const outputs = { ...progress.outputs, [index]: output };
+    const running = progress.running.filter((one) => one !== index);
+    const items = { ...context.items, [params.at]: { ...progress, outputs, running } };
     return withAbandoned({ ...context, items }, outcome.abandoned);
   }
 
@@ -79,8 +79,8 @@ export function forEachRules(parts: Parts) {
         outputOfItem(event).status !== 'completed',
       isLastItem: ({ context, event }: GuardArgs, params: Params) => {
         const { items = [], outputs = {} } = context.items[params.at] ?? {};
-        const isOne = endedItem(context, event, params) !== undefined;
-        return isOne && Object.keys(outputs).length + 1 === items.length;
+        const hasItemEnded = endedItem(context, event, params) !== undefined;
+        return hasItemEnded && Object.keys(outputs).length + 1 === items.length;
       },
       isItem: ({ context, event }: GuardArgs, params: Params) =>
         endedItem(context, event, params) !== undefined,
@@ -89,7 +89,7 @@ export function forEachRules(parts: Parts) {
       failAsItem: contextAction(({ context, event }, params) => {
         const outcome = outputOfItem(event);
         const error = outcome.status === 'failed' ? outcome.error : outcome.status;
-        return failing(withAbandoned(context, outcome.abandoned), params, error);
+        return failPart(withAbandoned(context, outcome.abandoned), params, error);
       }),
 
       openItems: contextAction(({ context, enqueue }, params) => {
@@ -99,23 +99,26 @@ export function forEachRules(parts: Parts) {
           throw new UserError(
             `the items of the forEach at ${at} are ${JSON.stringify(items)}; they must be a list`,
           );
-        const open = startItems(context, params, { items, outputs: {}, running: [] }, enqueue);
-        const next = { ...context, items: { ...context.items, [at]: open } };
+        const progress = startItems(context, params, { items, outputs: {}, running: [] }, enqueue);
+        const next = { ...context, items: { ...context.items, [at]: progress } };
         return items.length === 0 ? next : suspendThread(next, thread);
       }),
       nextItem: contextAction(({ context, event, enqueue }, params) => {
-        const noted = withItem(context, event, params);
-        const open = noted.items[params.at];
-        if (open === undefined) return noted;
-        const items = { ...noted.items, [params.at]: startItems(noted, params, open, enqueue) };
-        return { ...noted, items };
+        const updated = withItem(context, event, params);
+        const progress = updated.items[params.at];
+        if (progress === undefined) return updated;
+        const items = {
+          ...updated.items,
+          [params.at]: startItems(updated, params, progress, enqueue),
+        };
+        return { ...updated, items };
       }),
       /** Collects the outputs of a forEach in the order of its items. */
       collect: contextAction(({ context, event }, params) => {
-        const noted = withItem(context, event, params);
-        const { [params.at]: open, ...items } = noted.items;
-        const outputs = open?.items.map((_, index) => open.outputs[index]) ?? [];
-        return continueThread({ ...noted, items }, params.thread, outputs);
+        const updated = withItem(context, event, params);
+        const { [params.at]: progress, ...items } = updated.items;
+        const outputs = progress?.items.map((_, index) => progress.outputs[index]) ?? [];
+        return continueThread({ ...updated, items }, params.thread, outputs);
       }),
       /** Cancels the running items when their forEach is left. */
       cancelItems: contextAction(({ context, event, enqueue }, params) => {

@@ -24,7 +24,7 @@ export interface Task {
   /** The transaction phase of the call. Set only for a call that belongs to an atomic step. */
   readonly phase?: Phase;
   readonly input?: DataFunction<unknown>;
-  readonly output?: (answer: never, data: never) => unknown;
+  readonly output?: (response: never, data: never) => unknown;
 }
 export interface Compute {
   readonly kind: 'compute';
@@ -132,19 +132,19 @@ const compositionKinds: ReadonlySet<unknown> = new Set<Composition['kind']>([
 export const isComposition = (value: unknown): value is Composition =>
   compositionKinds.has(((value ?? {}) as { readonly kind?: unknown }).kind);
 
-function validateComposition(composition: Composition, what: string): Composition {
+function validateComposition(composition: Composition, label: string): Composition {
   if (isComposition(composition)) return composition;
   throw new UserError(
-    `${what} is ${JSON.stringify(composition) ?? typeof composition}; it must be a composition, such as task("payments")`,
+    `${label} is ${JSON.stringify(composition) ?? typeof composition}; it must be a composition, such as task("payments")`,
   );
 }
 
-const validateAll = (list: readonly Composition[], what: string) =>
-  list.map((one, index) => validateComposition(one, `${what} ${index + 1}`));
+const validateAll = (list: readonly Composition[], label: string) =>
+  list.map((one, index) => validateComposition(one, `${label} ${index + 1}`));
 
-function validateFunction(given: unknown, what: string): void {
-  if (typeof given !== 'function')
-    throw new UserError(`${what} is ${JSON.stringify(given)}; it must be a function of the data`);
+function validateFunction(value: unknown, label: string): void {
+  if (typeof value !== 'function')
+    throw new UserError(`${label} is ${JSON.stringify(value)}; it must be a function of the data`);
 }
 
 /**
@@ -156,7 +156,7 @@ function validateFunction(given: unknown, what: string): void {
 export function task<T, A = unknown>(
   service: string,
   input?: (data: T) => unknown,
-  output?: (answer: A, data: T) => unknown,
+  output?: (response: A, data: T) => unknown,
 ): Task {
   if (typeof service !== 'string' || service === '')
     throw new UserError(
@@ -190,8 +190,8 @@ export function compute<T>(output: (data: T) => unknown): Compute {
  * constant(order.ms))`.
  */
 export function wait<T>(delay: Distribution | ((data: T) => Distribution)): Wait {
-  const isLaw = typeof delay === 'object' && delay !== null && 'kind' in delay;
-  if (typeof delay !== 'function' && !isLaw)
+  const isDistribution = typeof delay === 'object' && delay !== null && 'kind' in delay;
+  if (typeof delay !== 'function' && !isDistribution)
     throw new UserError(
       `a wait takes ${JSON.stringify(delay)}; it must be a distribution, such as constant(20), or a function that returns one`,
     );
@@ -215,10 +215,10 @@ const hasAtomic = (part: Composition): boolean =>
  * Validates parts that may be cancelled. They must not contain an atomic step, whose services would never learn the
  * decision.
  */
-function validateCancellable(parts: readonly Composition[], what: string): readonly Composition[] {
+function validateCancellable(parts: readonly Composition[], label: string): readonly Composition[] {
   if (parts.some(hasAtomic))
     throw new UserError(
-      `an atomic step is inside ${what}, where it can be cancelled before it is decided; move it to a separate workflow and call that`,
+      `an atomic step is inside ${label}, where it can be cancelled before it is decided; move it to a separate workflow and call that`,
     );
   return parts;
 }
@@ -228,8 +228,8 @@ function validateCancellable(parts: readonly Composition[], what: string): reado
  * rest.
  */
 export function parallel(...branches: readonly Composition[]): Parallel {
-  const legalOnes = validateAll(branches, 'of a parallel, branch');
-  return { kind: 'parallel', branches: validateCancellable(legalOnes, 'a parallel') };
+  const validated = validateAll(branches, 'of a parallel, branch');
+  return { kind: 'parallel', branches: validateCancellable(validated, 'a parallel') };
 }
 
 /**
@@ -253,21 +253,21 @@ export type Rule<T> = readonly [when: (data: T) => boolean, then: Composition];
  *     choice([(order: Order) => order.gift, task('wrapping')], sequence())
  */
 export function choice<T>(
-  ...given: readonly [...Rule<T>[], Composition] | readonly Rule<T>[]
+  ...args: readonly [...Rule<T>[], Composition] | readonly Rule<T>[]
 ): Choice {
   const rules: Choice['rules'][number][] = [];
   let otherwise: Composition | undefined;
-  for (const [index, one] of given.entries()) {
-    const what = `of a choice, rule ${index + 1}`;
+  for (const [index, one] of args.entries()) {
+    const label = `of a choice, rule ${index + 1}`;
     if (Array.isArray(one)) {
       const [when, part] = one as Rule<T>;
-      validateFunction(when, `${what}: the guard`);
-      rules.push({ when, part: validateComposition(part, what) });
-    } else if (index === given.length - 1)
-      otherwise = validateComposition(one as Composition, what);
+      validateFunction(when, `${label}: the guard`);
+      rules.push({ when, part: validateComposition(part, label) });
+    } else if (index === args.length - 1)
+      otherwise = validateComposition(one as Composition, label);
     else
       throw new UserError(
-        `${what} is not a [when, then] pair; only the last argument may be a default branch`,
+        `${label} is not a [when, then] pair; only the last argument may be a default branch`,
       );
   }
   return { kind: 'choice', rules, ...(otherwise && { otherwise }) };
@@ -373,16 +373,19 @@ export function childrenOf(composition: Composition): readonly Composition[] {
 
 /** The ids of all services that the composition may call. */
 export function servicesOf(composition: Composition): ReadonlySet<string> {
-  const own = composition.kind === 'task' ? [composition.service] : [];
-  return new Set([...own, ...childrenOf(composition).flatMap((part) => [...servicesOf(part)])]);
+  const ownServices = composition.kind === 'task' ? [composition.service] : [];
+  return new Set([
+    ...ownServices,
+    ...childrenOf(composition).flatMap((part) => [...servicesOf(part)]),
+  ]);
 }
 
 /** The ids of the services that must support prepare or compensation. */
 export function transactionalServicesOf(composition: Composition): ReadonlySet<string> {
-  const isHeld = composition.kind === 'task' && composition.phase !== undefined;
-  const own = isHeld ? [composition.service] : [];
+  const isTransactional = composition.kind === 'task' && composition.phase !== undefined;
+  const ownServices = isTransactional ? [composition.service] : [];
   return new Set([
-    ...own,
+    ...ownServices,
     ...childrenOf(composition).flatMap((part) => [...transactionalServicesOf(part)]),
   ]);
 }

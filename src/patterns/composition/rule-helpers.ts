@@ -56,13 +56,13 @@ export const contextAction = (change: ContextChange) =>
   ) as never;
 
 /** Leaves the failed part, and continues the thread that catches the error. */
-export const failing = (
+export const failPart = (
   context: FlowContext,
   { caughtBy, inside }: Params,
   error: CompositionError,
 ): FlowContext => continueThread(leavePart(context, inside), caughtBy, error);
 
-export const withAbandoned = (context: FlowContext, more: Abandoned): FlowContext => ({
+export const withAbandoned = (context: FlowContext, added: Abandoned): FlowContext => ({
   ...context,
-  abandoned: { ...context.abandoned, ...more },
+  abandoned: { ...context.abandoned, ...added },
 });

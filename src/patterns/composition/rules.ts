@@ -39,7 +39,7 @@ import {
 import {
   type ContextChange,
   contextAction,
-  failing,
+  failPart,
   type GuardArgs,
   type Params,
   type Parts,
@@ -57,15 +57,15 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
   const keyOf = (context: FlowContext, at: Position): string => callKey(context, at, parts);
   const forEach = forEachRules(parts);
 
-  const failingWith =
+  const failWith =
     (error: CompositionError): ContextChange =>
     ({ context }, params) =>
-      failing(context, params, error);
+      failPart(context, params, error);
 
   const isKeyOf = (context: FlowContext, event: FlowEvent, at: Position): boolean =>
     (event.type === 'reply' || event.type === 'failed') && event.key === keyOf(context, at);
 
-  const ending =
+  const endWith =
     (status: Outcome['status']): ContextChange =>
     ({ context, enqueue }) => {
       enqueue.emit(mark(`flow-${status}`, { key: context.key }));
@@ -122,11 +122,11 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
       call: contextAction(({ context, enqueue }, { at, thread }) => {
         const { service, input, phase } = part<Task>(at);
         const data = context.data[thread];
-        const given = input === undefined ? data : input(data as never);
-        const phased = (request: Phase): PhasedInput => {
-          return { phase: request, of: atomicKey(context, at, parts), input: given };
+        const callInput = input === undefined ? data : input(data as never);
+        const phasedInput = (request: Phase): PhasedInput => {
+          return { phase: request, of: atomicKey(context, at, parts), input: callInput };
         };
-        const requested = phase === undefined ? given : phased(phase);
+        const requested = phase === undefined ? callInput : phasedInput(phase);
         enqueue.emit(directory.call(service, keyOf(context, at), requested));
         return suspendThread(context, thread);
       }),
@@ -142,8 +142,10 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
       /** The orchestrator runs the timer, and replies when it expires. */
       askForTime: contextAction(({ context, enqueue }, { at, thread }) => {
         const { delay } = part<Wait>(at);
-        const law = typeof delay === 'function' ? delay(context.data[thread] as never) : delay;
-        if (directory.wait !== undefined) enqueue.emit(directory.wait(keyOf(context, at), law));
+        const distribution =
+          typeof delay === 'function' ? delay(context.data[thread] as never) : delay;
+        if (directory.wait !== undefined)
+          enqueue.emit(directory.wait(keyOf(context, at), distribution));
         return suspendThread(context, thread);
       }),
       endWait: contextAction(({ context, event, enqueue }, { at }) => {
@@ -154,17 +156,18 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
       /** Records a late response to an abandoned call. A reply means that the call took effect. */
       noteLateAnswer: contextAction(({ context, event }) => {
         const { type, key } = event as Reply | Failed;
-        const known = context.abandoned[key];
-        if (known === undefined) return undefined;
+        const abandonedCall = context.abandoned[key];
+        if (abandonedCall === undefined) return undefined;
         const ended = type === 'reply' ? 'completed' : 'cancelled';
-        return withAbandoned(context, { [key]: { ...known, ended } });
+        return withAbandoned(context, { [key]: { ...abandonedCall, ended } });
       }),
       take: contextAction(({ context, event }, { at, thread }) => {
         const { output } = part<Task>(at);
-        const answer = (event as Reply).output;
+        const response = (event as Reply).output;
         const data = context.data[thread];
-        const taken = output === undefined ? answer : output(answer as never, data as never);
-        return continueThread(context, thread, taken ?? null);
+        const taskOutput =
+          output === undefined ? response : output(response as never, data as never);
+        return continueThread(context, thread, taskOutput ?? null);
       }),
       rest: contextAction(({ context }, { thread }) => suspendThread(context, thread)),
       goOn: contextAction(({ context }, { thread }) =>
@@ -228,21 +231,25 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
 
       failAsAnswered: contextAction(({ context, event }, params) => {
         const { error, errors } = event as FailedWithAll;
-        return failing(context, params, errors ?? error);
+        return failPart(context, params, errors ?? error);
       }),
       failAsTold: contextAction(({ context }, params) => {
         const { error } = part<Extract<Composition, { kind: 'fail' }>>(params.at);
         const data = context.data[params.thread];
-        return failing(context, params, typeof error === 'function' ? error(data as never) : error);
+        return failPart(
+          context,
+          params,
+          typeof error === 'function' ? error(data as never) : error,
+        );
       }),
-      failWithoutChoice: contextAction(failingWith(builtInErrors.noChoice)),
-      failAtTheBound: contextAction(failingWith(builtInErrors.tooManyRounds)),
+      failWithoutChoice: contextAction(failWith(builtInErrors.noChoice)),
+      failAtTheBound: contextAction(failWith(builtInErrors.tooManyRounds)),
       failWithAll: contextAction(({ context }, params) => {
         const errors = params.branches.map((branch) => context.data[branch] as CompositionError);
-        return failing(context, params, errors);
+        return failPart(context, params, errors);
       }),
       failUncaught: contextAction(({ context }, params) =>
-        failing(context, params, context.data[params.thread] as CompositionError),
+        failPart(context, params, context.data[params.thread] as CompositionError),
       ),
       ...forEach.actions,
 
@@ -251,9 +258,9 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
         if (context.isCancelled) enqueue.raise({ type: 'CANCEL', from: '' });
       }),
 
-      complete: contextAction(ending('completed')),
-      giveUp: contextAction(ending('failed')),
-      beCancelled: contextAction(ending('cancelled')),
+      complete: contextAction(endWith('completed')),
+      giveUp: contextAction(endWith('failed')),
+      beCancelled: contextAction(endWith('cancelled')),
     },
   });
 }

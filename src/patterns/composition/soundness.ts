@@ -27,8 +27,8 @@ function localFamilyOf(id: string, { address }: LiveProcess): string | undefined
   if (instance === undefined) return undefined;
   if (node === id && (family === 'flow' || family.startsWith('each-'))) return family;
   if (!family.startsWith(id)) return undefined;
-  const own = /^(?:@\d+)?(?:-(each-.+))?$/.exec(family.slice(id.length));
-  return own === null ? undefined : (own[1] ?? 'flow');
+  const match = /^(?:@\d+)?(?:-(each-.+))?$/.exec(family.slice(id.length));
+  return match === null ? undefined : (match[1] ?? 'flow');
 }
 
 const instancesOf = (view: View, id: string, isWanted: (family: string) => boolean) =>
@@ -42,10 +42,10 @@ const keyOf = ({ context }: LiveProcess): string => (context as { readonly key: 
 
 /** Whether an orchestrator has accepted the workflow: it is in the log, even if no process is running it. */
 function isAccepted(view: View, id: string): boolean {
-  const central = (view.all as readonly ProcessView[])
+  const centralWorkflows = (view.all as readonly ProcessView[])
     .filter(isCentralEngine)
     .flatMap(({ address }) => entriesOf(acceptedWorkflows(view, address)).map(([flow]) => flow));
-  return [...central, ...openWorkflows(view)].some((flow) => flow.startsWith(`${id}:`));
+  return [...centralWorkflows, ...openWorkflows(view)].some((flow) => flow.startsWith(`${id}:`));
 }
 
 /**

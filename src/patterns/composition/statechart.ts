@@ -89,16 +89,20 @@ export function statechart(
 
   /** Reserves a unique state name in the region for a part, based on `preferredId`. */
   const name = ({ path, states }: Region, at: string, preferredId: string): void => {
-    const word = preferredId.replaceAll(/[^A-Za-z0-9_-]/g, '-').replace(/^(?=\d)/, '_');
-    let free = word;
-    for (let number = 2; Object.hasOwn(states, free) || reservedStateNames.has(free); number++)
-      free = `${word}${number}`;
-    states[free] = {};
-    targets.set(at, `#${path}.${free}`);
+    const baseName = preferredId.replaceAll(/[^A-Za-z0-9_-]/g, '-').replace(/^(?=\d)/, '_');
+    let uniqueName = baseName;
+    for (
+      let number = 2;
+      Object.hasOwn(states, uniqueName) || reservedStateNames.has(uniqueName);
+      number++
+    )
+      uniqueName = `${baseName}${number}`;
+    states[uniqueName] = {};
+    targets.set(at, `#${path}.${uniqueName}`);
   };
 
   /** Names the states of a part in reading order, before any transition refers to them. */
-  const nameAll = (part: Composition, at: Position, own: Region): void => {
+  const nameAll = (part: Composition, at: Position, partRegion: Region): void => {
     parts.set(at, part);
     if (part.id !== undefined && ids.has(part.id))
       throw new UserError(
@@ -106,13 +110,14 @@ export function statechart(
       );
     if (part.id !== undefined) ids.add(part.id);
     if (part.kind === 'parallel' || part.kind === 'race')
-      return name(own, at, stateNames[part.kind]);
-    if (part.kind === 'forEach') return name(own, at, 'each');
-    const isMarked = part.kind !== 'sequence' || part.steps.length === 0;
-    if (isMarked) name(own, at, part.kind === 'task' ? part.service : stateNames[part.kind]);
+      return name(partRegion, at, stateNames[part.kind]);
+    if (part.kind === 'forEach') return name(partRegion, at, 'each');
+    const hasOwnState = part.kind !== 'sequence' || part.steps.length === 0;
+    if (hasOwnState)
+      name(partRegion, at, part.kind === 'task' ? part.service : stateNames[part.kind]);
     for (const [index, inner] of childrenOf(part).entries()) {
-      if (part.kind === 'attempt' && index === 1) name(own, `${at} catch`, 'catch');
-      nameAll(inner, childAt(at, part.kind === 'loop' ? '*' : index + 1), own);
+      if (part.kind === 'attempt' && index === 1) name(partRegion, `${at} catch`, 'catch');
+      nameAll(inner, childAt(at, part.kind === 'loop' ? '*' : index + 1), partRegion);
     }
   };
 
@@ -124,63 +129,69 @@ export function statechart(
       ? entry(part.steps[0], childAt(at, 1))
       : target(at);
 
-  const put = (
-    { region: own, at, isAtomic }: PartLocation,
+  const addState = (
+    { region: partRegion, at, isAtomic }: PartLocation,
     state: StateConfig,
     role = '',
   ): void => {
     const on = { ...(state.on as object), CANCEL: { guard: 'isToWait', actions: 'noteCancel' } };
-    own.states[target(at + role).slice(own.path.length + 2)] = isAtomic ? { ...state, on } : state;
+    partRegion.states[target(at + role).slice(partRegion.path.length + 2)] = isAtomic
+      ? { ...state, on }
+      : state;
   };
 
-  const doing =
-    ({ region: own, at }: PartLocation) =>
-    (type: string, more: object = {}): Action => ({
+  const actionsAt =
+    ({ region: partRegion, at }: PartLocation) =>
+    (type: string, extraParams: object = {}): Action => ({
       type,
-      params: { at, thread: own.thread, ...more },
+      params: { at, thread: partRegion.thread, ...extraParams },
     });
 
-  const onwards = ({ next }: PartLocation, ...actions: readonly Action[]): Continuation => ({
+  const proceed = ({ next }: PartLocation, ...actions: readonly Action[]): Continuation => ({
     target: next.target,
     actions: [...actions, ...next.actions],
   });
 
-  const failing = (site: PartLocation, type: string, more: object = {}): Continuation => {
+  const failureTransition = (
+    site: PartLocation,
+    type: string,
+    extraParams: object = {},
+  ): Continuation => {
     const { target: caught, caughtBy, inside, actions } = site.failed;
     return {
       target: caught,
-      actions: [doing(site)(type, { caughtBy, inside, ...more }), ...actions],
+      actions: [actionsAt(site)(type, { caughtBy, inside, ...extraParams }), ...actions],
     };
   };
 
   const add = (part: Composition, site: PartLocation): void => {
-    const does = doing(site);
+    const action = actionsAt(site);
     switch (part.kind) {
       case 'task':
-        return put(site, {
-          entry: does('call'),
+        return addState(site, {
+          entry: action('call'),
           on: {
-            reply: { guard: does('isItsAnswer'), ...onwards(site, does('take')) },
-            failed: { guard: does('isItsAnswer'), ...failing(site, 'failAsAnswered') },
+            reply: { guard: action('isItsAnswer'), ...proceed(site, action('take')) },
+            failed: { guard: action('isItsAnswer'), ...failureTransition(site, 'failAsAnswered') },
           },
-          exit: does('abandon'),
+          exit: action('abandon'),
         });
       case 'compute':
-        return put(site, { always: onwards(site, does('compute')) });
+        return addState(site, { always: proceed(site, action('compute')) });
       case 'wait':
         if (needsTimer)
-          return put(site, {
-            entry: does('askForTime'),
-            on: { reply: { guard: does('isItsAnswer'), ...onwards(site, does('goOn')) } },
-            exit: does('endWait'),
+          return addState(site, {
+            entry: action('askForTime'),
+            on: { reply: { guard: action('isItsAnswer'), ...proceed(site, action('goOn')) } },
+            exit: action('endWait'),
           });
         waits.set(site.at, site.region.thread);
-        return put(site, {
-          entry: does('rest'),
-          after: { [`wait ${site.at}`]: onwards(site, does('goOn')) },
+        return addState(site, {
+          entry: action('rest'),
+          after: { [`wait ${site.at}`]: proceed(site, action('goOn')) },
         });
       case 'fail':
-        return put(site, { always: failing(site, 'failAsTold') });
+        return addState(site, { always: failureTransition(site, 'failAsTold') });
       case 'sequence':
         return addSequence(part.steps, part.spans === undefined ? site : atomicSite(site));
       case 'choice':
@@ -198,20 +209,20 @@ export function statechart(
   };
 
   const atomicSite = (site: PartLocation): PartLocation => {
-    const over = (continuation: Continuation): Pick<Continuation, 'actions'> => {
+    const withCancel = (continuation: Continuation): Pick<Continuation, 'actions'> => {
       return { actions: [...continuation.actions, { type: 'cancelNow', params: {} }] };
     };
     const { next, failed } = site;
     return {
       ...site,
-      next: { ...next, ...over(next) },
-      failed: { ...failed, ...over(failed) },
+      next: { ...next, ...withCancel(next) },
+      failed: { ...failed, ...withCancel(failed) },
       isAtomic: true,
     };
   };
 
   const addSequence = (steps: readonly Composition[], site: PartLocation): void => {
-    if (steps.length === 0) return put(site, { always: onwards(site) });
+    if (steps.length === 0) return addState(site, { always: proceed(site) });
     for (const [index, step] of steps.entries()) {
       const after = steps[index + 1];
       const next: Continuation =
@@ -224,44 +235,44 @@ export function statechart(
 
   const addChoice = ({ rules, otherwise }: Choice, site: PartLocation): void => {
     const inner = rules.map(({ part }) => part);
-    const lead = (part: Composition, index: number): string => {
+    const addCase = (part: Composition, index: number): string => {
       const at = childAt(site.at, index + 1);
       add(part, { ...site, at });
       return entry(part, at);
     };
     const always: object[] = inner.map((part, index) => ({
-      guard: doing(site)('isTrue', { number: index }),
-      target: lead(part, index),
+      guard: actionsAt(site)('isTrue', { number: index }),
+      target: addCase(part, index),
     }));
-    if (otherwise === undefined) always.push(failing(site, 'failWithoutChoice'));
-    else always.push({ target: lead(otherwise, rules.length) });
-    put(site, { always });
+    if (otherwise === undefined) always.push(failureTransition(site, 'failWithoutChoice'));
+    else always.push({ target: addCase(otherwise, rules.length) });
+    addState(site, { always });
   };
 
   const addLoop = ({ body }: Loop, site: PartLocation): void => {
-    const does = doing(site);
+    const action = actionsAt(site);
     const at = childAt(site.at, '*');
-    put(site, {
+    addState(site, {
       always: [
-        { guard: does('isToGoOn'), target: entry(body, at), actions: does('nextRound') },
-        { guard: does('isPastItsBound'), ...failing(site, 'failAtTheBound') },
-        onwards(site, does('leaveLoop')),
+        { guard: action('isToGoOn'), target: entry(body, at), actions: action('nextRound') },
+        { guard: action('isPastItsBound'), ...failureTransition(site, 'failAtTheBound') },
+        proceed(site, action('leaveLoop')),
       ],
     });
     add(body, { ...site, at, next: { target: target(site.at), actions: [] } });
   };
 
   const addAttempt = ({ body, catchers }: Attempt, site: PartLocation): void => {
-    const does = doing(site);
+    const action = actionsAt(site);
     const first = childAt(site.at, 1);
-    put(site, { always: { target: entry(body, first), actions: does('keepInput') } });
+    addState(site, { always: { target: entry(body, first), actions: action('keepInput') } });
     const caught: CatchTarget = {
       target: target(`${site.at}${catchers.length === 0 ? '' : ' catch'}`),
       caughtBy: site.region.thread,
       inside: first,
       actions: [],
     };
-    const next = onwards(site, does('forgetInput'));
+    const next = proceed(site, action('forgetInput'));
     // Without catchers, failures of the body propagate to the enclosing handler.
     const failed = catchers.length === 0 ? site.failed : caught;
     add(body, { ...site, at: first, next, failed });
@@ -270,32 +281,32 @@ export function statechart(
       const at = childAt(site.at, index + 2);
       add(handler, { ...site, at });
       return {
-        guard: does('catches', { number: index }),
+        guard: action('catches', { number: index }),
         target: entry(handler, at),
-        actions: does('handle'),
+        actions: action('handle'),
       };
     });
-    put(site, { always: [...rules, failing(site, 'failUncaught')] }, ' catch');
+    addState(site, { always: [...rules, failureTransition(site, 'failUncaught')] }, ' catch');
   };
 
   const addBranches = ({ kind, branches }: Parallel | Race, site: PartLocation): void => {
     const threads = branches.map((_, index) => childAt(site.at, index + 1));
-    const does = doing(site);
+    const action = actionsAt(site);
     const isRace = kind === 'race';
     const regions = branches.map((branch, index): readonly [string, StateConfig] => {
       const thread = threads[index] as Position;
-      const called = `branch${index + 1}`;
-      const own = region(`${target(site.at).slice(1)}.${called}`, thread);
-      nameAll(branch, thread, own);
+      const branchName = `branch${index + 1}`;
+      const branchRegion = region(`${target(site.at).slice(1)}.${branchName}`, thread);
+      nameAll(branch, thread, branchRegion);
       const end = isRace ? 'failed' : 'done';
-      const over: Continuation = { target: `#${own.path}.${end}`, actions: [] };
+      const branchEnd: Continuation = { target: `#${branchRegion.path}.${end}`, actions: [] };
       const inner = isRace
         ? {
-            next: onwards(site, does('win', { branch: thread })),
-            failed: { ...over, caughtBy: thread, inside: thread },
+            next: proceed(site, action('win', { branch: thread })),
+            failed: { ...branchEnd, caughtBy: thread, inside: thread },
           }
-        : { next: over, failed: site.failed };
-      add(branch, { region: own, at: thread, ...inner });
+        : { next: branchEnd, failed: site.failed };
+      add(branch, { region: branchRegion, at: thread, ...inner });
       const start = {
         always: {
           guard: { type: 'isItsTurn', params: { at: thread, thread } },
@@ -306,36 +317,39 @@ export function statechart(
         type: 'endBranch',
         params: { at: thread, thread, branches: threads },
       };
-      const states = { start, ...own.states, [end]: { entry: endBranch } };
-      return [called, { initial: 'start', states }];
+      const states = { start, ...branchRegion.states, [end]: { entry: endBranch } };
+      return [branchName, { initial: 'start', states }];
     });
     const always = isRace
-      ? failing(site, 'failWithAll', { branches: threads })
-      : onwards(site, does('join', { branches: threads }));
+      ? failureTransition(site, 'failWithAll', { branches: threads })
+      : proceed(site, action('join', { branches: threads }));
     const states = Object.fromEntries(regions);
     const shape = branches.length === 0 ? {} : { type: 'parallel', states };
-    put(site, {
-      entry: does('fork', { branches: threads }),
+    addState(site, {
+      entry: action('fork', { branches: threads }),
       ...shape,
-      always: { guard: does('haveAllEnded', { branches: threads }), ...always },
+      always: { guard: action('haveAllEnded', { branches: threads }), ...always },
     });
   };
 
   const addForEach = (site: PartLocation): void => {
-    const own = `${family}-${site.at.replaceAll('*', 'n')}`;
-    families.set(site.at, own);
-    const does = (type: string): Action => doing(site)(type, { family: own });
-    put(site, {
-      entry: does('openItems'),
-      always: { guard: does('hasNoItems'), ...onwards(site, does('collect')) },
+    const itemFamily = `${family}-${site.at.replaceAll('*', 'n')}`;
+    families.set(site.at, itemFamily);
+    const action = (type: string): Action => actionsAt(site)(type, { family: itemFamily });
+    addState(site, {
+      entry: action('openItems'),
+      always: { guard: action('hasNoItems'), ...proceed(site, action('collect')) },
       on: {
         FINISHED: [
-          { guard: does('isFailedItem'), ...failing(site, 'failAsItem', { family: own }) },
-          { guard: does('isLastItem'), ...onwards(site, does('collect')) },
-          { guard: does('isItem'), actions: does('nextItem') },
+          {
+            guard: action('isFailedItem'),
+            ...failureTransition(site, 'failAsItem', { family: itemFamily }),
+          },
+          { guard: action('isLastItem'), ...proceed(site, action('collect')) },
+          { guard: action('isItem'), actions: action('nextItem') },
         ],
       },
-      exit: does('cancelItems'),
+      exit: action('cancelItems'),
     });
   };
 

@@ -54,8 +54,8 @@ const settled = ({ observed }: CompositionView): boolean => observed.open.size =
 function blocked({ observed, all }: CompositionView): string | undefined {
   const count = observed.open.size;
   const calls = `${count} call${count === 1 ? '' : 's'}`;
-  const down = (all as readonly ProcessView[]).some(({ up }) => !up);
-  if (down) return `${calls} unanswered: a node is down`;
+  const isAnyDown = (all as readonly ProcessView[]).some(({ up }) => !up);
+  if (isAnyDown) return `${calls} unanswered: a node is down`;
   return `${calls} waiting for what was lost, and nobody asks again`;
 }
 

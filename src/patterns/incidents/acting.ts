@@ -31,7 +31,12 @@ import {
   type ScrapeRequest,
   type ScrapeResponse,
 } from './acting-monitor.ts';
-import { type Act, actNames, type ControlContext, controlMachine } from './control.ts';
+import {
+  type ControlContext,
+  controlMachine,
+  type Remediation,
+  remediationNames,
+} from './control.ts';
 
 /** The state that determines whether requests fail: the incident, and the monitor's remediation. */
 interface RequestsContext {
@@ -42,10 +47,10 @@ interface RequestsContext {
 type RequestsEvent = Received<ScrapeRequest> | Marked | { readonly type: 'REPAIR' };
 
 /** The actions that reject requests. The other actions make failing requests succeed. */
-const rejectingActions: readonly Act[] = ['shed', 'breaker'];
+const rejectingActions: readonly Remediation[] = ['shed', 'breaker'];
 
-function requestsMachine(act: Act, countsRejected: boolean) {
-  const rejects = rejectingActions.includes(act);
+function requestsMachine(action: Remediation, countsRejected: boolean) {
+  const rejects = rejectingActions.includes(action);
   return setup({
     types: {
       context: {} as RequestsContext,
@@ -56,7 +61,7 @@ function requestsMachine(act: Act, countsRejected: boolean) {
       noteAct: assign(({ context, event }) => {
         const isActing = (event as Marked).name === 'acted';
         // A restart repairs the shop permanently; the other actions help only while they are in effect.
-        const isRepaired = isActing && act === 'restart';
+        const isRepaired = isActing && action === 'restart';
         return { isActing, isBroken: context.isBroken && !isRepaired };
       }),
       repair: enqueueActions(({ enqueue }) => {
@@ -90,20 +95,21 @@ const stateOf = (view: ActingView): string =>
 const isFiring = (view: ActingView): boolean => stateOf(view) === 'firing';
 const isRemediating = (view: ActingView): boolean =>
   (contextOf<ControlContext>(view, 'shop/control')?.heard.length ?? 0) > 0;
-const staysInEffect = ({ parameters }: ActingView): boolean => parameters.undone === 'by-hand';
+const isPermanent = ({ parameters }: ActingView): boolean => parameters.undone === 'by-hand';
 /** Whether the remediation in effect at the shop matches the monitor's alert state. */
 const actionsMatchAlert = (view: ActingView): boolean =>
-  isFiring(view) ? isRemediating(view) : staysInEffect(view) || !isRemediating(view);
+  isFiring(view) ? isRemediating(view) : isPermanent(view) || !isRemediating(view);
 
-const hasFor = ({ parameters }: ActingView): boolean => Number(parameters.forSteps) > 0;
+const hasPendingPeriod = ({ parameters }: ActingView): boolean => Number(parameters.forSteps) > 0;
 
 const properties = [
   transition<ActingView>(
     'pending comes first',
     markReadOnly(
-      (before, after) => !hasFor(after) || !isFiring(after) || stateOf(before) !== 'inactive',
+      (before, after) =>
+        !hasPendingPeriod(after) || !isFiring(after) || stateOf(before) !== 'inactive',
     ),
-    { description: 'With `for`, an alert is pending before it fires.', premise: hasFor },
+    { description: 'With `for`, an alert is pending before it fires.', premise: hasPendingPeriod },
   ),
   leadsTo<ActingView>(
     'every alert is told',
@@ -118,7 +124,7 @@ const properties = [
   }),
   alwaysPossible<ActingView>(
     'the alert can end',
-    (view) => stateOf(view) === 'inactive' && (staysInEffect(view) || !isRemediating(view)),
+    (view) => stateOf(view) === 'inactive' && (isPermanent(view) || !isRemediating(view)),
     {
       description: 'The alert can always resolve, and its action be reverted.',
     },
@@ -132,7 +138,7 @@ export function actingSystemOf(machine: AlertMachine) {
     description: 'Checks whether automatic remediation of an alert can flap forever.',
     parameters: {
       act: oneOf(
-        actNames,
+        remediationNames,
         'The action to take while the alert fires. shed and breaker reject requests, restart repairs the shop, ' +
           'and the others help only while they are active.',
       ),

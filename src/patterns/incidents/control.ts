@@ -9,11 +9,11 @@ import type { AlertNotice } from '../../monitoring/agents/monitor.ts';
 import type { Parts, Place, Policy } from '../resilience/policy.ts';
 import type { Call, Failed, Reply, ServiceMessage } from '../services/messages.ts';
 
-export const actNames = ['failover', 'scale-out', 'shed', 'breaker', 'restart'] as const;
-export type Act = (typeof actNames)[number];
+export const remediationNames = ['failover', 'scale-out', 'shed', 'breaker', 'restart'] as const;
+export type Remediation = (typeof remediationNames)[number];
 
 /** A description of each remediation action. */
-export const actTable: Readonly<Record<Act, string>> = {
+export const remediationDescriptions: Readonly<Record<Remediation, string>> = {
   failover: 'calls go to a second site of the same size',
   'scale-out': 'the number of replicas is doubled',
   shed: 'every second request is rejected immediately',
@@ -23,7 +23,7 @@ export const actTable: Readonly<Record<Act, string>> = {
 
 export interface ControlOptions {
   /** The action taken while an alert fires, by rule name. */
-  readonly acts: Readonly<Record<string, Act>>;
+  readonly acts: Readonly<Record<string, Remediation>>;
   /** Whether an action stays in effect after its alert resolves. */
   readonly stays: boolean;
   /** The replicas that receive calls: normally, after a failover, and those added by scaling. */
@@ -45,7 +45,7 @@ export interface ControlContext {
 export const restartMark = 'restart ordered';
 
 export function control(options: ControlOptions): Policy {
-  return { kind: 'control', options, parts: (place) => partsOf(options, place) };
+  return { kind: 'control', options, parts: (layer) => partsOf(options, layer) };
 }
 
 /** Selects the replica for a call from its key, like hash-based routing by customer. */
@@ -55,25 +55,28 @@ export function replicaFor(ids: readonly string[], key: string): string {
 }
 
 /** The actions currently in effect. */
-export function activeActions({ acts }: ControlOptions, { heard }: ControlContext): readonly Act[] {
-  return [...new Set(heard.map((alert) => acts[alert] as Act))];
+export function activeActions(
+  { acts }: ControlOptions,
+  { heard }: ControlContext,
+): readonly Remediation[] {
+  return [...new Set(heard.map((alert) => acts[alert] as Remediation))];
 }
 
-function partsOf(options: ControlOptions, place: Place): Parts {
-  const process = defineProcess({ machine: controlMachine(options, place) });
+function partsOf(options: ControlOptions, layer: Place): Parts {
+  const process = defineProcess({ machine: controlMachine(options, layer) });
   return { process: process as unknown as Process };
 }
 
 type Event = Received<ServiceMessage | AlertNotice>;
 type Args = { readonly context: ControlContext; readonly event: Event };
 
-export function controlMachine(options: ControlOptions, place: Pick<Place, 'below'>) {
+export function controlMachine(options: ControlOptions, layer: Pick<Place, 'below'>) {
   const { acts, stays, sites } = options;
-  const does = (act: Act, { context }: Args): boolean =>
-    activeActions(options, context).includes(act);
-  const placeOf = (args: Args, { key }: Call): string => {
-    const usual = does('failover', args) ? sites.standby : sites.usual;
-    const all = does('scale-out', args) ? [...usual, ...sites.extra] : usual;
+  const isActive = (action: Remediation, { context }: Args): boolean =>
+    activeActions(options, context).includes(action);
+  const targetOf = (args: Args, { key }: Call): string => {
+    const siteReplicas = isActive('failover', args) ? sites.standby : sites.usual;
+    const all = isActive('scale-out', args) ? [...siteReplicas, ...sites.extra] : siteReplicas;
     return replicaFor(all, key);
   };
   const reject = (error: string) =>
@@ -88,8 +91,8 @@ export function controlMachine(options: ControlOptions, place: Pick<Place, 'belo
       emitted: {} as Effect<ServiceMessage>,
     },
     guards: {
-      refusesAll: (args) => does('breaker', args),
-      refusesThis: (args) => does('shed', args) && args.context.letThrough,
+      refusesAll: (args) => isActive('breaker', args),
+      refusesThis: (args) => isActive('shed', args) && args.context.letThrough,
       begins: ({ context, event }) => {
         const { alert, isFiring } = event as AlertNotice;
         return isFiring && Object.hasOwn(acts, alert) && !context.heard.includes(alert);
@@ -102,10 +105,10 @@ export function controlMachine(options: ControlOptions, place: Pick<Place, 'belo
     actions: {
       act: enqueueActions(({ context, event, enqueue }) => {
         const { alert } = event as AlertNotice;
-        const act = acts[alert] as Act;
+        const action = acts[alert] as Remediation;
         enqueue.assign({ heard: [...context.heard, alert].sort() });
-        enqueue.emit(mark('acted', { alert, act }));
-        if (act === 'restart') enqueue.emit(mark(restartMark));
+        enqueue.emit(mark('acted', { alert, act: action }));
+        if (action === 'restart') enqueue.emit(mark(restartMark));
       }),
       takeBack: enqueueActions(({ context, event, enqueue }) => {
         const { alert } = event as AlertNotice;
@@ -118,11 +121,11 @@ export function controlMachine(options: ControlOptions, place: Pick<Place, 'belo
       rejectThis: reject('shed') as never,
       passOn: emit((args) => {
         const { from: _, ...call } = args.event as Received<Call>;
-        return place.below<Call>({ ...call, service: placeOf(args as Args, call) });
+        return layer.below<Call>({ ...call, service: targetOf(args as Args, call) });
       }),
       answer: emit(({ event }) => {
-        const { from: _, ...answer } = event as Received<Reply | Failed>;
-        return send('client', answer);
+        const { from: _, ...response } = event as Received<Reply | Failed>;
+        return send('client', response);
       }),
     },
   }).createMachine({

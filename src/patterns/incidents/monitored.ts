@@ -7,36 +7,36 @@ import type { Node } from '../../model/machine/process.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { withExporter } from '../../monitoring/agents/exporter.ts';
 import { defineMonitor, type MonitorOptions } from '../../monitoring/agents/monitor.ts';
-import { type Act, type ControlOptions, control } from './control.ts';
+import { type ControlOptions, control, type Remediation } from './control.ts';
 import { namedPolicies } from './policies.ts';
 import { type IncidentParameters, incidentSystem, nodesOf, targetsOf } from './system.ts';
 
 export interface MonitoredOptions extends Pick<MonitorOptions, 'rules' | 'everyMs' | 'version'> {
   /** The action taken while an alert fires, by rule name. If empty, the monitor only observes. */
-  readonly acts: Readonly<Record<string, Act>>;
+  readonly acts: Readonly<Record<string, Remediation>>;
   /** Whether an action stays in effect after its alert resolves. Default false. */
   readonly stays?: boolean;
 }
 
 export function monitoredShop({ acts, stays = false, ...monitoring }: MonitoredOptions): AnySystem {
   const all = Object.values(acts);
-  const sitesOf = (given: IncidentParameters): ControlOptions['sites'] => {
-    const defaultTargets = targetsOf(given);
-    const named = (prefix: string, act: Act): readonly string[] =>
-      all.includes(act) ? defaultTargets.map((_, index) => `${prefix}${index + 1}`) : [];
+  const sitesOf = (values: IncidentParameters): ControlOptions['sites'] => {
+    const defaultTargets = targetsOf(values);
+    const replicasFor = (prefix: string, action: Remediation): readonly string[] =>
+      all.includes(action) ? defaultTargets.map((_, index) => `${prefix}${index + 1}`) : [];
     return {
       usual: defaultTargets,
-      standby: named('standby', 'failover'),
-      extra: named('extra', 'scale-out'),
+      standby: replicasFor('standby', 'failover'),
+      extra: replicasFor('extra', 'scale-out'),
     };
   };
   return {
     ...incidentSystem,
     name: 'monitored-incidents',
-    nodes: (given: IncidentParameters) => {
-      validateRouting(given.policy, all);
-      const sites = sitesOf(given);
-      const nodes = nodesOf(given, {
+    nodes: (values: IncidentParameters) => {
+      validateRouting(values.policy, all);
+      const sites = sitesOf(values);
+      const nodes = nodesOf(values, {
         control: control({ acts, stays, sites }),
         replicas: [...sites.standby, ...sites.extra],
       }) as Readonly<Record<string, Node>>;
@@ -55,11 +55,13 @@ export function monitoredShop({ acts, stays = false, ...monitoring }: MonitoredO
 /**
  * Rejects a rerouting action combined with a policy that chooses the replica itself, which would undo the rerouting.
  */
-export function validateRouting(policy: string, acts: readonly Act[]): void {
-  const act = acts.find((one) => one === 'failover' || one === 'scale-out');
-  const own = namedPolicies(policy).find((name) => name === 'failover' || name === 'hedge');
-  if (act !== undefined && own !== undefined)
+export function validateRouting(policy: string, actions: readonly Remediation[]): void {
+  const action = actions.find((one) => one === 'failover' || one === 'scale-out');
+  const routingPolicy = namedPolicies(policy).find(
+    (name) => name === 'failover' || name === 'hedge',
+  );
+  if (action !== undefined && routingPolicy !== undefined)
     throw new UserError(
-      `the policy ${own} chooses the replica itself, so the action ${act} has no effect; leave one of them out`,
+      `the policy ${routingPolicy} chooses the replica itself, so the action ${action} has no effect; leave one of them out`,
     );
 }

@@ -80,11 +80,11 @@ export const policyNames = Object.keys(policyTable) as readonly PolicyName[];
 /** Parses a policy list such as `retry,breaker,timeout`, outermost policy first. `none` means no policy. */
 export function namedPolicies(policy: string): readonly PolicyName[] {
   if (policy === 'none') return [];
-  return policy.split(',').map((word) => {
-    const name = policyNames.find((one) => one === word.trim());
+  return policy.split(',').map((entry) => {
+    const name = policyNames.find((one) => one === entry.trim());
     if (name === undefined)
       throw new UserError(
-        `parameter policy names ${JSON.stringify(word.trim())}${suggestion(word.trim(), policyNames)}; it must be none, or a list, the outermost first, such as retry,breaker,timeout, of ${policyNames.join(', ')}`,
+        `parameter policy names ${JSON.stringify(entry.trim())}${suggestion(entry.trim(), policyNames)}; it must be none, or a list, the outermost first, such as retry,breaker,timeout, of ${policyNames.join(', ')}`,
       );
     return name;
   });
@@ -96,8 +96,8 @@ export function policiesOf(policy: string, settings: Settings): readonly Policy[
 
 /** The policy lists that are compared: none, each policy with a timeout, and several combined. */
 export function comparedPolicies(): readonly string[] {
-  const overTimeout = policyNames.map((name) =>
+  const withTimeout = policyNames.map((name) =>
     name.endsWith('timeout') ? name : `${name},timeout`,
   );
-  return ['none', ...overTimeout, 'retry-budget,breaker,timeout'];
+  return ['none', ...withTimeout, 'retry-budget,breaker,timeout'];
 }

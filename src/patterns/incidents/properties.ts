@@ -58,24 +58,24 @@ export const observer: Observer<Observed> = {
       readonly key?: string;
     };
     if (name === 'effect') return withEffect(observed, key);
-    const [asked, answered, retries] = rowOf(observed.requests, call) ?? [0, 0, 0];
-    const put = (request: Request): Observed => {
+    const [invocations, responses, retries] = rowOf(observed.requests, call) ?? [0, 0, 0];
+    const withRequest = (request: Request): Observed => {
       return { ...observed, requests: withRow(observed.requests, call, request) };
     };
     switch (name) {
       case 'invoked':
-        return put([asked + 1, answered, 0]);
+        return withRequest([invocations + 1, responses, 0]);
       case 'retried': {
-        const mostRetries = Math.max(
-          observed.mostRetries,
-          Math.min(maxCountedRetries, retries + 1),
-        );
-        return { ...put([asked, answered, Math.min(maxCountedRetries, retries + 1)]), mostRetries };
+        const maxRetries = Math.max(observed.mostRetries, Math.min(maxCountedRetries, retries + 1));
+        return {
+          ...withRequest([invocations, responses, Math.min(maxCountedRetries, retries + 1)]),
+          mostRetries: maxRetries,
+        };
       }
       case 'returned':
       case 'failed':
-        if (answered >= asked) return { ...observed, tooMany: true };
-        if (answered + 1 < asked) return put([asked, answered + 1, retries]);
+        if (responses >= invocations) return { ...observed, tooMany: true };
+        if (responses + 1 < invocations) return withRequest([invocations, responses + 1, retries]);
         return { ...observed, requests: withoutRow(observed.requests, call) };
       default:
         return observed;
@@ -132,11 +132,11 @@ export const properties = [
           const earlier = policyProcesses(before, 'circuit-breaker').find(
             ({ address }) => address === breaker.address,
           );
-          const known =
+          const admittedBefore =
             earlier === undefined ? [] : (contextOf<BreakerContext>(earlier)?.admitted ?? []);
           const { admitted } = contextOf<BreakerContext>(breaker);
-          if (admitted === known) return true;
-          const names = new Set(known.map(nameOf));
+          if (admitted === admittedBefore) return true;
+          const names = new Set(admittedBefore.map(nameOf));
           return admitted.every((call) => names.has(nameOf(call)));
         }),
     ),
@@ -178,7 +178,7 @@ export const properties = [
 
 /** Whether the run is finished: no client is waiting for a response. */
 export function settled({ observed }: IncidentView): boolean {
-  return entriesOf(observed.requests).every(([, [, answered]]) => answered > 0);
+  return entriesOf(observed.requests).every(([, [, responses]]) => responses > 0);
 }
 
 /**
@@ -186,22 +186,22 @@ export function settled({ observed }: IncidentView): boolean {
  * every request gets a response as long as the shop is up.
  */
 export function blocked(view: IncidentView): string | undefined {
-  const count = entriesOf(view.observed.requests).filter(([, [, answered]]) => answered === 0);
+  const count = entriesOf(view.observed.requests).filter(([, [, responses]]) => responses === 0);
   const requests = `${count.length} request${count.length === 1 ? '' : 's'}`;
-  const desks = (view.all as readonly ProcessView[]).filter(({ address }) =>
+  const dispatchers = (view.all as readonly ProcessView[]).filter(({ address }) =>
     address.endsWith('/desk'),
   );
-  if (desks.some(({ up }) => !up)) return `${requests} unanswered: payments is down`;
-  const isAtWork = desks.some((desk) => {
-    const { working, waiting } = contextOf<DispatcherContext>(desk);
+  if (dispatchers.some(({ up }) => !up)) return `${requests} unanswered: payments is down`;
+  const isBusy = dispatchers.some((dispatcher) => {
+    const { working, waiting } = contextOf<DispatcherContext>(dispatcher);
     return working.length + waiting.length > 0;
   });
   // A timer instance for a call is still running at the shop, such as `shop/timeout-limit/1`.
-  const isTimed = (view.all as readonly ProcessView[]).some(({ address }) =>
+  const hasTimer = (view.all as readonly ProcessView[]).some(({ address }) =>
     /^shop\/[^/]+\/./.test(address),
   );
-  const isUnderWay = isAtWork || isTimed;
-  if (isUnderWay || view.inFlight.length > 0) return `${requests} under way when the run ended`;
+  const isInProgress = isBusy || hasTimer;
+  if (isInProgress || view.inFlight.length > 0) return `${requests} under way when the run ended`;
   if (!hasPolicy(view, 'timeout')) return `${requests} lost, and no time-out says so`;
   if (view.faults.crashes > 0) return `${requests} lost with the shop, which keeps no log`;
   return undefined;

@@ -82,7 +82,7 @@ export const incidentSystem = defineSystem({
   name: 'incidents',
   description: 'A shop calls replicas of a service, with or without policies, during an incident.',
   parameters,
-  nodes: (given) => nodesOf(given),
+  nodes: (values) => nodesOf(values),
   network: { order: 'unordered', loss: true, duplication: true },
   scope: { crashes: 0, loss: false, duplication: false, partitions: 0 },
   observe: observer,
@@ -108,30 +108,30 @@ export interface ShopExtensions {
 }
 
 export function nodesOf(
-  given: IncidentParameters,
+  values: IncidentParameters,
   { control, replicas = [] }: ShopExtensions = {},
 ) {
-  const targets = targetsOf(given);
+  const targets = targetsOf(values);
   const registry = defineServices(
     Object.fromEntries(
       [...targets, ...replicas].map((id): [string, ServiceOptions] => [
         id,
         {
-          time: exponential(given.serviceMs),
-          concurrency: given.concurrency,
-          queue: given.queue,
-          errorRate: given.errorPercent / 100,
-          effects: given.effects,
+          time: exponential(values.serviceMs),
+          concurrency: values.concurrency,
+          queue: values.queue,
+          errorRate: values.errorPercent / 100,
+          effects: values.effects,
         },
       ]),
     ),
   );
-  const named = policiesOf(given.policy, { ...given, targets });
+  const named = policiesOf(values.policy, { ...values, targets });
   const policies = control === undefined ? named : [control, ...named];
   const others = Object.fromEntries(replicas.map((id) => [id, registry.nodes[id] as Node]));
   return {
-    shop: shopOf(registry, policies, given.requests, targets),
-    ...replicate('payments', given.replicas, (id) => registry.nodes[id] as Node),
+    shop: shopOf(registry, policies, values.requests, targets),
+    ...replicate('payments', values.replicas, (id) => registry.nodes[id] as Node),
     ...others,
   };
 }

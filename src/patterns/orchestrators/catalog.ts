@@ -52,7 +52,7 @@ const engineDirectory = (engine: Address): Directory => ({
     const request = { type: 'ASK', key, service } as const;
     return send<StepRequest>(engine, input === undefined ? request : { ...request, input });
   },
-  wait: (key, law) => send<StepRequest>(engine, { type: 'ASK', key, law }),
+  wait: (key, distribution) => send<StepRequest>(engine, { type: 'ASK', key, law: distribution }),
   cancel: (_, key) => send<AbandonStep>(engine, { type: 'GIVE_UP', key }),
 });
 
@@ -75,11 +75,11 @@ function compiledRelease(workflow: string, release: Workflow, index: number, eng
 
 export function catalogOf(workflows: Readonly<Record<string, Releases>>, engine: Address): Catalog {
   const releases = new Map(
-    Object.entries(workflows).map(([workflow, given]) => {
-      const own = ([given].flat() as Workflow[]).map((release, index) =>
+    Object.entries(workflows).map(([workflow, definition]) => {
+      const compiledReleases = ([definition].flat() as Workflow[]).map((release, index) =>
         compiledRelease(workflow, release, index, engine),
       );
-      return [workflow, own] as const;
+      return [workflow, compiledReleases] as const;
     }),
   );
   const all = [...releases].flatMap(([workflow, own]) => own.map((one) => ({ ...one, workflow })));

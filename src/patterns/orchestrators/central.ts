@@ -137,7 +137,7 @@ export function defineOrchestrator(
     const log = readLog(records, compactAfter);
     return { ...log.known, log };
   };
-  const desk = defineProcess({
+  const dispatcher = defineProcess({
     machine: engineMachine(engine.setup, localDisk),
     input: recover([]),
     recover,
@@ -150,7 +150,10 @@ export function defineOrchestrator(
     },
     ...(deploys && { operations: deploys }),
   });
-  return defineNode({ processes: { desk, ...engine.processes }, families: engine.families });
+  return defineNode({
+    processes: { desk: dispatcher, ...engine.processes },
+    families: engine.families,
+  });
 }
 
 /**
@@ -188,9 +191,9 @@ export function validateWorkflowIds(
   workflows: Readonly<Record<string, Releases>>,
   others: readonly string[] = [],
 ): void {
-  for (const taken of ['desk', 'step', ...others])
-    if (Object.hasOwn(workflows, taken))
+  for (const reserved of ['desk', 'step', ...others])
+    if (Object.hasOwn(workflows, reserved))
       throw new UserError(
-        `a workflow has the id ${JSON.stringify(taken)}, which is reserved for the orchestrator; rename it`,
+        `a workflow has the id ${JSON.stringify(reserved)}, which is reserved for the orchestrator; rename it`,
       );
 }

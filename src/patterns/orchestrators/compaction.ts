@@ -20,8 +20,8 @@ export interface LocalLog {
  * How many records may follow a snapshot: at least as many as the snapshot's own size. So the log is at most twice as
  * long as necessary, and all snapshots together cost about as much as the records.
  */
-function recordsUntilSnapshot(known: Recovered, compactAfter: number): number {
-  const { flows, outcomes, older } = known;
+function recordsUntilSnapshot(recovered: Recovered, compactAfter: number): number {
+  const { flows, outcomes, older } = recovered;
   let size = outcomes.size + older.size;
   for (const [, { unheard }] of entriesOf(flows)) size += 1 + unheard.length;
   return Math.max(compactAfter, size);

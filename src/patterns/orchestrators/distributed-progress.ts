@@ -35,21 +35,21 @@ export function leadingJournal(view: View): Live<JournalContext> | undefined {
 export function openWorkflows(view: View): readonly string[] {
   const leader = leadingJournal(view);
   if (leader !== undefined) return entriesOf(leader.context.known.flows).map(([flow]) => flow);
-  const known = liveProcessesNamed<JournalContext>(view, 'journal').flatMap(({ context }) => [
+  const entries = liveProcessesNamed<JournalContext>(view, 'journal').flatMap(({ context }) => [
     ...entriesOf(context.known.flows),
     ...entriesOf(context.requests),
   ]);
-  return [...new Set(known.map(([flow]) => flow))];
+  return [...new Set(entries.map(([flow]) => flow))];
 }
 
 export function unfinishedAtGroup(view: View, coordination: string): UnfinishedWork | undefined {
-  const open = openWorkflows(view);
-  if (open.length === 0) return undefined;
+  const openFlows = openWorkflows(view);
+  if (openFlows.length === 0) return undefined;
   const waitsFor = missingQuorum(view, coordination) ?? reachedBound(view, coordination);
-  if (waitsFor !== undefined) return { what: describeWorkflows(open), waitsFor };
+  if (waitsFor !== undefined) return { what: describeWorkflows(openFlows), waitsFor };
   const leader = leadingJournal(view);
   if (leader === undefined)
-    return { what: `${describeWorkflows(open)}, and no orchestrator leads` };
+    return { what: `${describeWorkflows(openFlows)}, and no orchestrator leads` };
   return unfinishedWorkflows(view, leader.node, leader.context.known.flows);
 }
 

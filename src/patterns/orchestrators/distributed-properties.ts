@@ -120,15 +120,15 @@ export function blocked(view: OrchestratorsView): string | undefined {
   const coordination = coordinationOf(view);
   const group = connectedGroup(view, coordination);
   if (group === undefined) return missingQuorum(view, coordination);
-  const meets = (a: string, b: string) => view.isConnected(a, b) && view.isConnected(b, a);
-  const away = (view.all as readonly ProcessView[]).find(
+  const areConnected = (a: string, b: string) => view.isConnected(a, b) && view.isConnected(b, a);
+  const unreachable = (view.all as readonly ProcessView[]).find(
     ({ node }) =>
       !node.startsWith('orchestrator') &&
-      !(view.isUp(node) && group.every((one) => meets(one, node))),
+      !(view.isUp(node) && group.every((one) => areConnected(one, node))),
   );
-  if (away !== undefined) return `${away.node} is down or cut off`;
-  const open = unfinishedAtGroup(view, coordination);
-  if (open !== undefined) return open.waitsFor;
+  if (unreachable !== undefined) return `${unreachable.node} is down or cut off`;
+  const unfinished = unfinishedAtGroup(view, coordination);
+  if (unfinished !== undefined) return unfinished.waitsFor;
   if (leadingJournal(view) === undefined) return reachedBound(view, coordination);
   if (hasUnloggedRequest(view, coordination)) return undefined;
   const count = view.observed.open.size;

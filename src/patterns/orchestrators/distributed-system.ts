@@ -20,7 +20,7 @@ import { distributedScenarios } from './distributed-scenarios.ts';
 import { electionParameters, epochsParameter } from './election-parameters.ts';
 import { distributedLemmas, withCompletedOrder } from './lemmas.ts';
 import { orderingClients } from './ordering-clients.ts';
-import { releases } from './system.ts';
+import { parcelReleases } from './system.ts';
 
 /** The carrier whose timer expires first. No service is called, so a check has fewer states. */
 const fasterCarrier = race(
@@ -73,25 +73,27 @@ export const distributedOrchestrator = defineSystem({
     epochs: epochsParameter,
   },
   nodes: ({ clients, orders, parcels, carriers, deploys, serviceMs, ...options }) => {
-    const known = {
+    const serviceOptions = {
       time: exponential(serviceMs),
       concurrency: 16,
       answer: () => 'done',
       effects: 'once',
     } as const;
     const carrierServices: Readonly<Record<string, ServiceOptions>> =
-      carriers === 'asked' ? { post: known, courier: known } : {};
+      carriers === 'asked' ? { post: serviceOptions, courier: serviceOptions } : {};
     const chosen = carriers === 'asked' ? undefined : fasterCarrier;
-    const [first, second] = releases(parcels, deploys !== 'numbered', chosen) as [
+    const [first, second] = parcelReleases(parcels, deploys !== 'numbered', chosen) as [
       Composition,
       Composition,
     ];
-    const isOne = deploys === 'nothing';
-    const insurance: Readonly<Record<string, ServiceOptions>> = isOne ? {} : { insurance: known };
+    const isSingleRelease = deploys === 'nothing';
+    const insurance: Readonly<Record<string, ServiceOptions>> = isSingleRelease
+      ? {}
+      : { insurance: serviceOptions };
     const services = withOrchestrators(
-      defineServices({ ...carrierServices, bookings: known, ...insurance }),
-      { order: isOne ? first : [first, second] },
-      isOne ? options : { ...options, deploys: [{ type: 'DEPLOY', release: 2 }] },
+      defineServices({ ...carrierServices, bookings: serviceOptions, ...insurance }),
+      { order: isSingleRelease ? first : [first, second] },
+      isSingleRelease ? options : { ...options, deploys: [{ type: 'DEPLOY', release: 2 }] },
     );
     return {
       ...services.nodes,

@@ -122,7 +122,7 @@ export function withOrchestrators<
     throw new UserError(
       `orchestrators is ${orchestrators}; it must be a whole number, 2 or more (one alone is withOrchestrator)`,
     );
-  const behind = withFencing(services);
+  const fencedServices = withFencing(services);
   const ids = Array.from({ length: orchestrators }, (_, index) => `orchestrator${index + 1}`);
   for (const id of ids)
     if ((services.ids as readonly string[]).includes(id))
@@ -130,21 +130,23 @@ export function withOrchestrators<
         `a service has the id ${id}, which an orchestrator also has; rename the service`,
       );
   // Requests go to all orchestrators. The leader handles them; the others buffer them until they are in the log.
-  const registry = registryWith(behind, workflows, () => ids.map((id) => `${id}/${engineAddress}`));
-  const agreement: Coordination = replicationProtocols[coordination];
-  const { propose, server } = agreement;
+  const registry = registryWith(fencedServices, workflows, () =>
+    ids.map((id) => `${id}/${engineAddress}`),
+  );
+  const protocol: Coordination = replicationProtocols[coordination];
+  const { propose, server } = protocol;
   // A child workflow runs on its parent's node, so that a deposed leader's request cannot start it elsewhere.
-  const local = registryWith(behind, workflows, () => engineAddress) as Directory;
+  const local = registryWith(fencedServices, workflows, () => engineAddress) as Directory;
   const engine = workflowEngine(workflows, local, options, engineAddress, ids);
   const { clock } = engine;
-  const desk = defineFamily({
+  const dispatcher = defineFamily({
     machine: engineMachine(engine.setup, replicatedLog),
     delays: { replay: engine.replay },
     clock,
   });
   const timing = { ...defaultTiming, ...options };
-  const agreeing = agreement.families?.(timing) ?? {};
-  validateWorkflowIds(workflows, Object.keys(agreeing));
+  const protocolFamilies = protocol.families?.(timing) ?? {};
+  validateWorkflowIds(workflows, Object.keys(protocolFamilies));
   const nodeOf = (self: NodeId): Node =>
     defineNode({
       processes: {
@@ -162,8 +164,8 @@ export function withOrchestrators<
         server: server(self, ids, timing),
         ...engine.processes,
       },
-      families: { desk, ...engine.families, ...agreeing },
+      families: { desk: dispatcher, ...engine.families, ...protocolFamilies },
     });
   const nodes = Object.fromEntries(ids.map((id) => [id, nodeOf(id)]));
-  return { ...registry, nodes: { ...behind.nodes, ...nodes } as never };
+  return { ...registry, nodes: { ...fencedServices.nodes, ...nodes } as never };
 }

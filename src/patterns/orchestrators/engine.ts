@@ -101,11 +101,11 @@ const withoutClock = <E extends object>(event: E): E => {
 };
 
 const stepOf = (event: Received<StepRequest>): Step => {
-  const { type: _, from: by, ...requested } = withoutClock(event);
-  return mergeFields(requested, { by });
+  const { type: _, from: requester, ...requested } = withoutClock(event);
+  return mergeFields(requested, { by: requester });
 };
 
-const isAnyKnown = ({ outcomes, older }: Recovered): boolean => outcomes.size + older.size > 0;
+const hasOutcomes = ({ outcomes, older }: Recovered): boolean => outcomes.size + older.size > 0;
 const scheduleExpiry = [{ type: 'FORGET' }, { delay: 'memory' }] as const;
 
 export function engineMachine(engine: EngineSetup, log: EventLog) {
@@ -118,14 +118,14 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       body(event as E, workflowRuns(engine, transaction), transaction);
       for (const effect of transaction.effects) enqueue.emit(effect as never);
       if (transaction.context !== context) enqueue.assign(transaction.context);
-      if (isForgetful && !isAnyKnown(context) && isAnyKnown(transaction.context))
+      if (isForgetful && !hasOutcomes(context) && hasOutcomes(transaction.context))
         enqueue.raise(...(scheduleExpiry as unknown as [never]));
       for (const flow of transaction.toReplay) {
         enqueue.cancel(`replay ${flow}`);
         enqueue.raise({ type: 'REPLAY', flow }, { id: `replay ${flow}`, delay: 'replay' as never });
       }
     }) as never;
-  const deferring = { actions: 'passToJournal' } as const;
+  const deferTransition = { actions: 'passToJournal' } as const;
 
   return setup({
     types: {
@@ -212,7 +212,7 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
         transaction.assign(withRecord(transaction.context, { record: 'forgotten' }));
       }),
       forgetLater: enqueueActions(({ context, enqueue }) => {
-        if (isForgetful && isAnyKnown(context)) enqueue.raise(...scheduleExpiry);
+        if (isForgetful && hasOutcomes(context)) enqueue.raise(...scheduleExpiry);
       }),
       compact: enqueueActions(({ context, enqueue }) => {
         if (context.log === undefined) return;
@@ -342,8 +342,8 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       retired: {
         entry: 'cancelFlows',
         on: {
-          call: deferring,
-          cancel: deferring,
+          call: deferTransition,
+          cancel: deferTransition,
           GIVE_UP: { actions: 'dropStep' },
           probe: {},
           FINISHED: {},

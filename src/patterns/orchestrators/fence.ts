@@ -55,8 +55,8 @@ export function fenceMachine(service: string) {
         const others = (rowOf(askers, attempt) ?? []).filter(
           (one) => one.from !== from && (epoch === undefined || one.epoch === undefined),
         );
-        const asker = epoch === undefined ? { from } : { from, epoch };
-        return { askers: withRow(askers, attempt, [...others, asker]) };
+        const caller = epoch === undefined ? { from } : { from, epoch };
+        return { askers: withRow(askers, attempt, [...others, caller]) };
       }),
       handOn: enqueueActions(({ event, enqueue }) => {
         const { from: _, epoch, ...request } = event as PendingCall;

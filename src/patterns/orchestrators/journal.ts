@@ -152,8 +152,8 @@ export function journalMachine(propose: Propose) {
       noteEpoch: assign(({ event }) => ({ epoch: commandOf(event)?.epoch ?? 0 })),
       note: enqueueActions(({ context, event, enqueue }) => {
         const { event: record } = commandOf(event) as Extract<Command, { flow: string }>;
-        const known = withRecord(context.known, record);
-        enqueue.assign({ known, ...withoutLogged(context, record) });
+        const recovered = withRecord(context.known, record);
+        enqueue.assign({ known: recovered, ...withoutLogged(context, record) });
         if (!context.isActing) return;
         if (record.record === 'deployed') enqueue.emit(mark('returned'));
         else enqueue.emit(send<Logged>(engineAddress, { type: 'LOGGED', record }));

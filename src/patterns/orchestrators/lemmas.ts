@@ -58,12 +58,12 @@ const startIsDurable = lemma<OrchestratorView>(
   'write-ahead rule',
   'A step calls a service only for a workflow whose start is on disk.',
   (view) => {
-    const calling = liveProcesses(view).filter(
+    const callingSteps = liveProcesses(view).filter(
       (one) => one.address.startsWith('orchestrator/step/') && one.in('asked'),
     );
-    if (calling.length === 0) return true;
+    if (callingSteps.length === 0) return true;
     const flows = durableWorkflows(view.records('orchestrator/desk').durable);
-    return calling.every(({ context }) => flowOf(flows, (context as Step).key) !== undefined);
+    return callingSteps.every(({ context }) => flowOf(flows, (context as Step).key) !== undefined);
   },
 );
 

@@ -113,29 +113,29 @@ export function flowKey(workflow: string, key: string): string {
 }
 
 /** Applies one log record to the recovered state. */
-export function withRecord(known: Recovered, one: FlowRecord): Recovered {
-  const { flows, outcomes } = known;
-  if (one.record === 'deployed') return { ...known, release: one.release };
-  if (one.record === 'forgotten') return { ...known, outcomes: emptyTable, older: outcomes };
+export function withRecord(recovered: Recovered, one: FlowRecord): Recovered {
+  const { flows, outcomes } = recovered;
+  if (one.record === 'deployed') return { ...recovered, release: one.release };
+  if (one.record === 'forgotten') return { ...recovered, outcomes: emptyTable, older: outcomes };
   if (one.record === 'started') {
     const at: FlowAt = mergeFields(one.started, { unheard: [], held: [] });
-    return { ...known, flows: withRow(flows, one.flow, at) };
+    return { ...recovered, flows: withRow(flows, one.flow, at) };
   }
   if (one.record === 'decided')
-    return { ...known, flows: withFlow(flows, one.flow, () => ({ outcome: one.outcome })) };
+    return { ...recovered, flows: withFlow(flows, one.flow, () => ({ outcome: one.outcome })) };
   if (one.record === 'timer') {
-    const timed = ({ timers }: FlowAt) => ({ timers: { ...timers, [one.key]: one.atMs } });
-    return { ...known, flows: withFlow(flows, one.flow, timed) };
+    const withTimer = ({ timers }: FlowAt) => ({ timers: { ...timers, [one.key]: one.atMs } });
+    return { ...recovered, flows: withFlow(flows, one.flow, withTimer) };
   }
   if (one.record === 'heard') {
     const withEvent = ({ unheard }: FlowAt) => ({
       unheard: [...unheard, one.heard],
       ...(one.heard.by === operatorCancelReason && { isStopped: true as const }),
     });
-    return { ...known, flows: withFlow(flows, one.flow, withEvent) };
+    return { ...recovered, flows: withFlow(flows, one.flow, withEvent) };
   }
   return {
-    ...known,
+    ...recovered,
     flows: withoutRow(flows, one.flow),
     outcomes: withRow(outcomes, one.flow, one.outcome),
   };

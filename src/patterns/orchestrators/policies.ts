@@ -43,15 +43,15 @@ function tasksOf(part: Composition, isInAtomic = false): readonly CalledTask[] {
 
 /** Throws a {@link UserError} for policies that would have no effect, or would break an atomic step. */
 export function stepPolicies(
-  given: Policies | undefined,
+  configured: Policies | undefined,
   catalog: Catalog,
   directory: Directory,
 ): StepPolicies {
   // A workflow written as code can call any service.
-  const ofCode = catalog.hasCode ? (directory.ids ?? []).map((id) => task(id)) : [];
-  const tasks = [...catalog.compositions, ...ofCode].flatMap((one) => tasksOf(one));
+  const codeTasks = catalog.hasCode ? (directory.ids ?? []).map((id) => task(id)) : [];
+  const tasks = [...catalog.compositions, ...codeTasks].flatMap((one) => tasksOf(one));
   const calls = tasks.filter(({ service }) => !catalog.has(service));
-  const lists = listsOf(given, calls);
+  const lists = listsOf(configured, calls);
   const names = [...new Set(calls.flatMap(({ service, id }) => [service, id ?? service]))];
   const stacks = new Map<string, PolicyStack>();
   const processes: Record<string, Process> = {};
@@ -78,8 +78,8 @@ export function stepPolicies(
     Object.assign(families, parts.families);
   }
   const stackFor = (service: string, id: string | undefined): PolicyStack | undefined => {
-    const isOwn = calls.some((one) => one.id === id && one.service === service);
-    const stack = (isOwn ? stacks.get(id ?? '') : undefined) ?? stacks.get(service);
+    const isStepOfService = calls.some((one) => one.id === id && one.service === service);
+    const stack = (isStepOfService ? stacks.get(id ?? '') : undefined) ?? stacks.get(service);
     return stack?.policies.length === 0 ? undefined : stack;
   };
   for (const { service, id } of calls.filter(({ isInAtomic }) => isInAtomic))
@@ -95,21 +95,22 @@ export function stepPolicies(
 
 const stepAddress = (key: string): string => `${policyStepFamily}/${instanceName(key)}`;
 
-function listsOf(given: Policies | undefined, calls: readonly CalledTask[]) {
-  if (given === undefined) return [];
+function listsOf(configured: Policies | undefined, calls: readonly CalledTask[]) {
+  if (configured === undefined) return [];
   if (
-    typeof given !== 'object' ||
-    given === null ||
-    typeof (given as unknown as Policy).parts === 'function'
+    typeof configured !== 'object' ||
+    configured === null ||
+    typeof (configured as unknown as Policy).parts === 'function'
   )
     throw new UserError(
       'policies must be a list, such as [retry()], or lists by service or step, such as { payments: [retry()] }',
     );
-  if (!Array.isArray(given)) return Object.entries(given as Exclude<Policies, readonly Policy[]>);
+  if (!Array.isArray(configured))
+    return Object.entries(configured as Exclude<Policies, readonly Policy[]>);
   const services = [...new Set(calls.map(({ service }) => service))];
-  if (services.length === 0 && given.length > 0)
+  if (services.length === 0 && configured.length > 0)
     throw new UserError('policies were given, but no composition calls a service; remove them');
-  return services.map((service) => [service, given as readonly Policy[]] as const);
+  return services.map((service) => [service, configured as readonly Policy[]] as const);
 }
 
 function unknownTarget(

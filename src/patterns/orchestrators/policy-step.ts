@@ -44,13 +44,14 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
       ...(message.type === 'call' && { final: true }),
       ...(epoch !== undefined && { epoch }),
     });
-  const open = ({ attempts }: PolicyStepContext) => attempts.filter(({ isClosed }) => !isClosed);
+  const openAttempts = ({ attempts }: PolicyStepContext) =>
+    attempts.filter(({ isClosed }) => !isClosed);
   const attemptOf = ({ attempts }: PolicyStepContext, event: unknown) =>
     attempts.find(({ attempt }) => attempt === (event as Response).attempt);
-  const closed = ({ attempts }: PolicyStepContext, own: Attempt | undefined) =>
-    attempts.map((one): Attempt => (one === own ? { ...one, isClosed: true } : one));
+  const closeAttempt = ({ attempts }: PolicyStepContext, attempt: Attempt | undefined) =>
+    attempts.map((one): Attempt => (one === attempt ? { ...one, isClosed: true } : one));
   const executesDuplicates = (service = '') => services.effects?.(service) === 'every';
-  const responding = [
+  const responseTransitions = [
     { guard: 'isResult', target: '.over', actions: ['keepResult', 'cancelAttempts'] },
     { actions: 'passUp' },
   ] as const;
@@ -65,7 +66,7 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
     },
     guards: {
       isTakenBack: ({ context }) => context.isTakenBack === true,
-      hasOpenAttempts: ({ context }) => open(context).length > 0,
+      hasOpenAttempts: ({ context }) => openAttempts(context).length > 0,
       isResult: ({ context, event }) => event.from.endsWith(`/${stack(context).top}`),
     },
     actions: {
@@ -83,7 +84,7 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         enqueue.emit(toService(context, toCallMessage(attempt)));
       }),
       repeatAttempts: enqueueActions(({ context, enqueue }) => {
-        for (const attempt of open(context)) {
+        for (const attempt of openAttempts(context)) {
           const { service, key } = attempt;
           enqueue.emit(mark('asked-again', { service, key }));
           enqueue.emit(toService(context, toCallMessage(attempt)));
@@ -95,10 +96,10 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         if (attempt === undefined) return;
         const isAwaited = (event as Cancel).answered === true;
         enqueue.emit(toService(context, toCancelMessage(attempt, isAwaited)));
-        if (!isAwaited) enqueue.assign({ attempts: closed(context, attempt) });
+        if (!isAwaited) enqueue.assign({ attempts: closeAttempt(context, attempt) });
       }),
       cancelAttempts: enqueueActions(({ context, enqueue }) => {
-        for (const attempt of open(context))
+        for (const attempt of openAttempts(context))
           enqueue.emit(toService(context, toCancelMessage(attempt, false)));
       }),
       passUp: enqueueActions(({ context, event, enqueue }) => {
@@ -108,7 +109,7 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         if (attempt.isClosed !== true) enqueue.emit(send(attempt.from, response));
         const others = context.attempts.filter((one) => one !== attempt);
         enqueue.assign({
-          attempts: response.type === 'failed' ? others : closed(context, attempt),
+          attempts: response.type === 'failed' ? others : closeAttempt(context, attempt),
         });
       }),
       keepResult: assign(({ context, event }) => {
@@ -134,8 +135,8 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
     on: {
       call: { actions: 'sendAttempt' },
       cancel: { actions: 'cancelAttempt' },
-      reply: responding,
-      failed: responding,
+      reply: responseTransitions,
+      failed: responseTransitions,
       RETRY_STEP: { actions: 'repeatAttempts' },
       TAKE_BACK: { target: '.over', actions: ['cancelPolicies', 'cancelAttempts'] },
       SKIP_STEP: { target: '.over', actions: ['cancelPolicies', 'cancelAttempts', 'keepOutput'] },

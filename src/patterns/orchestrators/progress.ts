@@ -64,8 +64,8 @@ export function unfinishedWorkflows(
   for (const { flow } of (isWriting ? engine.context.writing : []) as readonly PendingWrite[])
     if (flow !== undefined) reasons.set(flow, 'the log is being written');
   for (const step of liveProcesses(view)) {
-    const [own, family] = step.address.split('/');
-    if (own !== node || (family !== 'step' && family !== 'policy-step')) continue;
+    const [stepNode, family] = step.address.split('/');
+    if (stepNode !== node || (family !== 'step' && family !== 'policy-step')) continue;
     const flow = flowOf(flows, (step.context as Step).key);
     const reason = flow === undefined ? undefined : reasonToWait(view, step, flows);
     if (flow !== undefined && reason !== undefined) reasons.set(flow, reason);
@@ -103,10 +103,12 @@ function reasonAtService(view: View, step: LiveProcess, service: string, key: st
   if (!view.isUp(service)) return `${service} is down`;
   if (!view.isConnected(step.node, service) || !view.isConnected(service, step.node))
     return `${service} is cut off`;
-  const desk = processes.find(({ address }) => address === `${service}/desk`) as
+  const dispatcher = processes.find(({ address }) => address === `${service}/desk`) as
     | LiveProcess
     | undefined;
-  const { waiting, working } = (desk?.context ?? {}) as Partial<Record<string, readonly Held[]>>;
+  const { waiting, working } = (dispatcher?.context ?? {}) as Partial<
+    Record<string, readonly Held[]>
+  >;
   // A user-defined service machine has no known queue to inspect, so its progress is unknown.
   if (!Array.isArray(waiting) || !Array.isArray(working)) return `${service} ${noResponse}`;
   const hasCall = [...waiting, ...working].some((call) => call.key === key);

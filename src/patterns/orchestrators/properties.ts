@@ -29,13 +29,13 @@ export const observer: Observer<Observed> = {
   },
 };
 
-const liveOf = ({ all }: OrchestratorView): readonly LiveProcess[] =>
+const liveProcessesOf = ({ all }: OrchestratorView): readonly LiveProcess[] =>
   (all as readonly ProcessView[]).filter(
     (one): one is LiveProcess => one.up && one.address.startsWith('orchestrator/'),
   );
 
 export const engineContextOf = (view: OrchestratorView): OrchestratorContext | undefined =>
-  liveOf(view).find(({ address }) => address === 'orchestrator/desk')?.context as
+  liveProcessesOf(view).find(({ address }) => address === 'orchestrator/desk')?.context as
     | OrchestratorContext
     | undefined;
 
@@ -52,7 +52,7 @@ export const properties = [
     (view) => {
       const flows = engineContextOf(view)?.flows;
       if (flows === undefined) return true;
-      return liveOf(view).every(
+      return liveProcessesOf(view).every(
         (one) =>
           !one.address.startsWith('orchestrator/step/') ||
           !one.in('asked') ||
@@ -76,9 +76,10 @@ export function settled({ observed }: OrchestratorView): boolean {
 /** The reason why orders are waiting. Undefined if an accepted order has no reason to wait and so is stuck. */
 export function blocked(view: OrchestratorView): string | undefined {
   const count = view.observed.open.size;
-  const orders = `${count} order${count === 1 ? '' : 's'}`;
-  if (engineContextOf(view) === undefined) return `${orders} unanswered: the orchestrator is down`;
-  const open = unfinishedAtCentral(view, 'orchestrator/desk');
-  if (open === undefined) return `${orders} lost on the way, and nobody asks again`;
-  return open.waitsFor && `${orders} unanswered: ${open.waitsFor}`;
+  const ordersText = `${count} order${count === 1 ? '' : 's'}`;
+  if (engineContextOf(view) === undefined)
+    return `${ordersText} unanswered: the orchestrator is down`;
+  const unfinished = unfinishedAtCentral(view, 'orchestrator/desk');
+  if (unfinished === undefined) return `${ordersText} lost on the way, and nobody asks again`;
+  return unfinished.waitsFor && `${ordersText} unanswered: ${unfinished.waitsFor}`;
 }

@@ -27,13 +27,13 @@ export function waitsForInserted({ workflow, held }: FlowAt, release: number, ca
 
 export function nextMove(at: FlowAt, release: number, catalog: Catalog): ReplayMove {
   const { workflow, unheard: history, held } = at;
-  for (const [index, { key, release: loggedBy = 1 }] of history.entries()) {
+  for (const [index, { key, release: loggedRelease = 1 }] of history.entries()) {
     if (key === undefined || held.some((step) => step.key === key)) return { deliver: index };
-    if (loggedBy === release || !catalog.hasStep(workflow, release, key)) continue;
+    if (loggedRelease === release || !catalog.hasStep(workflow, release, key)) continue;
     // The workflow has not reached this event's step yet. Steps that the new release inserted run first; nothing else
     // may overtake the event.
     const inserted = held.filter(
-      (step) => step.isTakenBack !== true && !catalog.hasStep(workflow, loggedBy, step.key),
+      (step) => step.isTakenBack !== true && !catalog.hasStep(workflow, loggedRelease, step.key),
     );
     if (inserted.length === 0) continue;
     const result = history.findIndex((event) => inserted.some((step) => step.key === event.key));

@@ -18,18 +18,18 @@ export interface PendingRequests {
 
 export function withRequest(
   pending: PendingRequests,
-  known: Recovered,
+  recovered: Recovered,
   request: Request,
 ): Partial<PendingRequests> {
   const flow = flowKey(request.service, request.key);
-  const open = rowOf(known.flows, flow);
-  if (outcomeOf(known, flow) !== undefined) return {};
+  const openFlow = rowOf(recovered.flows, flow);
+  if (outcomeOf(recovered, flow) !== undefined) return {};
   if (request.type === 'call')
-    return open === undefined ? { requests: withRow(pending.requests, flow, request) } : {};
+    return openFlow === undefined ? { requests: withRow(pending.requests, flow, request) } : {};
   const isNew =
-    open === undefined
+    openFlow === undefined
       ? hasRow(pending.requests, flow)
-      : open.unheard.every(({ key }) => key !== undefined);
+      : openFlow.unheard.every(({ key }) => key !== undefined);
   return isNew ? { cancellations: withRow(pending.cancellations, flow, request) } : {};
 }
 

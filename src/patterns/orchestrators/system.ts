@@ -35,16 +35,16 @@ const callForCarrier = (service: string): Composition => {
 };
 
 /** The two releases: the second insures a parcel before its carrier is booked. */
-export function releases(
+export function parcelReleases(
   parcels: number,
-  areNamed: boolean,
+  hasIds: boolean,
   chosen: Composition = fastestCarrier,
 ): readonly Composition[] {
-  const named = (id: string, part: Composition) => (areNamed ? withId(id, part) : part);
-  const booking = named('booking', callForCarrier('bookings'));
-  const insurance = named('insurance', callForCarrier('insurance'));
+  const withOptionalId = (id: string, part: Composition) => (hasIds ? withId(id, part) : part);
+  const booking = withOptionalId('booking', callForCarrier('bookings'));
+  const insurance = withOptionalId('insurance', callForCarrier('insurance'));
   return [[booking], [insurance, booking]].map((steps) =>
-    loop((_, rounds) => rounds < parcels, sequence(named('carrier', chosen), ...steps), {
+    loop((_, rounds) => rounds < parcels, sequence(withOptionalId('carrier', chosen), ...steps), {
       atMost: parcels,
     }),
   );
@@ -92,13 +92,21 @@ export const centralOrchestrator = defineSystem({
       concurrency: 16,
       answer: () => 'done',
     } as const;
-    const [first, second] = releases(parcels, deploys !== 'numbered') as [Composition, Composition];
-    const known = { ...options, effects: 'once' } as const;
+    const [first, second] = parcelReleases(parcels, deploys !== 'numbered') as [
+      Composition,
+      Composition,
+    ];
+    const idempotentOptions = { ...options, effects: 'once' } as const;
     const withEffects = { ...options, effects };
     const insurance: Readonly<Record<string, ServiceOptions>> =
       deploys === 'nothing' ? {} : { insurance: withEffects };
     const services = withOrchestrator(
-      defineServices({ post: known, courier: known, bookings: withEffects, ...insurance }),
+      defineServices({
+        post: idempotentOptions,
+        courier: idempotentOptions,
+        bookings: withEffects,
+        ...insurance,
+      }),
       { order: deploys === 'nothing' ? first : [first, second] },
       {
         compactAfter,

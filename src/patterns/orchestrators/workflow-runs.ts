@@ -47,17 +47,17 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
     transaction.emit(start(familyOf(at), instanceName(at.key), input));
   }
 
-  function deliver(at: FlowAt, event: LoggedEvent, by: string | undefined): void {
+  function deliver(at: FlowAt, event: LoggedEvent, requester: string | undefined): void {
     const { atMs: _, release: __, ...message } = event;
-    transaction.emit(send(by ?? addressOf(at), message));
+    transaction.emit(send(requester ?? addressOf(at), message));
   }
 
   /** Defers the step during a replay, because its result may already be in the log. */
   function hold(step: Step): void {
     update(ownerOf(step.key) ?? '', ({ held, atMs, children }) => {
-      const isTimed = step.law !== undefined && atMs !== undefined;
+      const isTimer = step.law !== undefined && atMs !== undefined;
       return {
-        held: [...held, isTimed ? { ...step, startedAtMs: atMs } : step],
+        held: [...held, isTimer ? { ...step, startedAtMs: atMs } : step],
         ...(children !== undefined && { children: children.filter((key) => key !== step.key) }),
       };
     });
@@ -73,7 +73,7 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
     transaction.toReplay.add(ownerOf(step.key) as string);
   }
 
-  function giveUp(key: string, isRecovering: boolean): void {
+  function abandon(key: string, isRecovering: boolean): void {
     const flow = ownerOf(key) ?? '';
     const held = get(flow)?.held.find((step) => step.key === key);
     if (held === undefined ? !isRecovering : held.isStarted)
@@ -214,7 +214,7 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
     addressOf,
     apply,
     finish,
-    giveUp,
+    giveUp: abandon,
     hold,
     holdForReplay,
     replayNext,

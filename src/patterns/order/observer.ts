@@ -51,17 +51,17 @@ export const observer: Observer<Observed> = {
   initial: { orders: emptyTable, open: 0, used: emptyTable, violations: [] },
   on(observed, { name, process, data }) {
     const { order: key = '' } = (data ?? {}) as { readonly order?: string };
-    const known = rowOf(observed.orders, key);
-    const order = known ?? newOrder;
+    const existing = rowOf(observed.orders, key);
+    const order = existing ?? newOrder;
     switch (name) {
       case 'started':
         // After a restart, open orders emit `started` again; do not count them twice.
-        if (known !== undefined) return observed;
+        if (existing !== undefined) return observed;
         return { ...withOrder(observed, key, order), open: observed.open + 1 };
       case 'ended': {
         const { outcome } = data as { readonly outcome: Outcome };
-        const open = observed.open - (order.outcome === 'open' ? 1 : 0);
-        return { ...withOrder(observed, key, { ...order, outcome }), open };
+        const openCount = observed.open - (order.outcome === 'open' ? 1 : 0);
+        return { ...withOrder(observed, key, { ...order, outcome }), open: openCount };
       }
       case 'taken':
       case 'held':
@@ -69,7 +69,7 @@ export const observer: Observer<Observed> = {
       case 'undone':
       case 'compensation-failed': {
         const service = process as ServiceName;
-        const checked = known === undefined ? withViolation(observed, 'orphan') : observed;
+        const checked = existing === undefined ? withViolation(observed, 'orphan') : observed;
         const next = withOrder(checked, key, afterChange(order, service, name));
         return withRowChange(next, service, name, data as RowChange);
       }

@@ -33,7 +33,7 @@ export const observer: Observer<Observed> = {
   initial: { ...orders.initial, calls: calls.initial },
   on(observed, seen) {
     const withCalls = { ...observed, calls: calls.on(observed.calls, seen) };
-    const said = (seen.data ?? {}) as MarkData;
+    const markData = (seen.data ?? {}) as MarkData;
     const observeAs = (name: string, data: object): Observed => ({
       ...withCalls,
       ...orders.on(withCalls, {
@@ -43,16 +43,16 @@ export const observer: Observer<Observed> = {
         process: seen.process.split('/')[0] as never,
       }),
     });
-    if (seen.name === 'flow-started') return observeAs('started', { order: said.key });
+    if (seen.name === 'flow-started') return observeAs('started', { order: markData.key });
     const outcome = outcomeByMark[seen.name];
-    if (outcome !== undefined) return observeAs('ended', { order: said.key, outcome });
-    if (said.orders !== undefined) {
-      const own = said.orders.map((one) => ({ ...one, order: orderOf(one.order) }));
-      return observeAs(seen.name, { ...said, orders: own });
+    if (outcome !== undefined) return observeAs('ended', { order: markData.key, outcome });
+    if (markData.orders !== undefined) {
+      const recoveredOrders = markData.orders.map((one) => ({ ...one, order: orderOf(one.order) }));
+      return observeAs(seen.name, { ...markData, orders: recoveredOrders });
     }
-    return said.order === undefined && !['dirty-read', 'turned-away'].includes(seen.name)
+    return markData.order === undefined && !['dirty-read', 'turned-away'].includes(seen.name)
       ? withCalls
-      : observeAs(seen.name, { ...said, order: orderOf(said.order ?? '') });
+      : observeAs(seen.name, { ...markData, order: orderOf(markData.order ?? '') });
   },
 };
 
@@ -77,15 +77,16 @@ export function settled({ observed }: OrchestratedView): boolean {
 export function blocked(view: OrchestratedView): string | undefined {
   const { open, calls: withCalls } = view.observed;
   const count = Math.max(open, withCalls.open.size);
-  const what = `${count} order${count === 1 ? '' : 's'}`;
+  const ordersText = `${count} order${count === 1 ? '' : 's'}`;
   const { coordination } = view.parameters as { readonly coordination: string };
-  const accepted =
+  const unfinished =
     coordination === 'central'
       ? unfinishedAtCentral(view, 'orchestrator1/desk')
       : unfinishedAtGroup(view, coordination);
-  if (accepted !== undefined) return accepted.waitsFor && `${what} open: ${accepted.waitsFor}`;
+  if (unfinished !== undefined)
+    return unfinished.waitsFor && `${ordersText} open: ${unfinished.waitsFor}`;
   const missing = needsAllNodes(view);
   return missing === undefined
-    ? `${what} lost on the way, and nobody asks again`
-    : `${what} open: ${missing}`;
+    ? `${ordersText} lost on the way, and nobody asks again`
+    : `${ordersText} open: ${missing}`;
 }

@@ -75,17 +75,17 @@ export function orderNodes(
           { id: 'orchestrator1', suspects: (service) => [service] },
         )
       : withOrchestrators(resources, { order }, { ...options, coordination });
-  const ordered =
+  const orderRequestOf =
     (id: string) =>
     (_: unknown, index: number): Request => {
-      const isRefused = index === 0 && refusedBy !== 'nobody';
-      const input: OrderInput = isRefused ? { refusedBy } : {};
+      const isRejected = index === 0 && refusedBy !== 'nobody';
+      const input: OrderInput = isRejected ? { refusedBy } : {};
       return { type: 'REQUEST', service: 'order', call: `${id}#${index + 1}`, input };
     };
   return {
     ...services.nodes,
     ...replicate('client', clients, (id) =>
-      defineClient(services, Array.from({ length: orders }, ordered(id))),
+      defineClient(services, Array.from({ length: orders }, orderRequestOf(id))),
     ),
   };
 }
@@ -124,7 +124,7 @@ export const orchestratedOrder = defineSystem({
     ...electionParameters,
     epochs: epochsParameter,
   },
-  nodes: (given) => orderNodes(given, orderWorkflow(given.spans, given.withinMs)),
+  nodes: (values) => orderNodes(values, orderWorkflow(values.spans, values.withinMs)),
   network: { order: 'unordered', loss: true, duplication: true },
   timing: 'synchronous',
   scope: { crashes: 1, restarts: 1, partitions: 0, loss: false, duplication: false },

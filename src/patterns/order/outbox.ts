@@ -35,10 +35,10 @@ export function isExpected(outbox: readonly PendingEvent[], event: Message): boo
   );
 }
 
-export const acknowledgedRecord = (of: EventName, { call }: Order): AcknowledgedRecord => ({
+export const acknowledgedRecord = (eventName: EventName, { call }: Order): AcknowledgedRecord => ({
   record: 'acknowledged',
   order: call,
-  of,
+  of: eventName,
 });
 
 /** The outbox without the acknowledged event. */

@@ -62,21 +62,21 @@ export function settled({ observed }: OrderView): boolean {
 /** Why open orders may wait: a node is down or cut off, or the run ended too early. */
 export function blocked(view: OrderView): string | undefined {
   const { open } = view.observed;
-  const orders = `${open} order${open === 1 ? '' : 's'}`;
+  const ordersText = `${open} order${open === 1 ? '' : 's'}`;
   const all = view.all as readonly ProcessView[];
   const nodes = [...new Set(all.map(({ node }) => node))];
   const down = nodes.filter((node) => !view.isUp(node));
   if (down.length > 0)
-    return `${orders} open: ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} down`;
+    return `${ordersText} open: ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} down`;
   const isCutOff = (node: string): boolean =>
     !view.isConnected('shop', node) || !view.isConnected(node, 'shop');
   const cutOff = nodes.filter((node) => node !== 'shop' && isCutOff(node));
-  if (cutOff.length > 0) return `${orders} open: ${cutOff.join(' and ')} cannot be reached`;
+  if (cutOff.length > 0) return `${ordersText} open: ${cutOff.join(' and ')} cannot be reached`;
   // A coordinator retries until it has a response, and an event is repeated until it is acknowledged.
   const isActive = all.some(
     (process) => process.address.startsWith('shop/order/') || process.in('publishing'),
   );
   return isActive || view.inFlight.length > 0
-    ? `${orders} under way when the run ended`
+    ? `${ordersText} under way when the run ended`
     : undefined;
 }

@@ -57,12 +57,12 @@ function resourceDispatcher(id: string, { row, refuses }: ResourceOptions) {
     };
     return send<Message>('units', { type: requestByPhase[phased.phase], order });
   };
-  const answer = (isGood: boolean) =>
+  const respond = (isSuccess: boolean) =>
     emit(({ event }: { event: Received<Message> }) => {
       const { key, from, input, attempt } = event.order as OrderRequest;
       return send<ServiceMessage>(
         from,
-        isGood
+        isSuccess
           ? { type: 'reply', key, output: input, ...attemptOf({ attempt }) }
           : { type: 'failed', key, error: 'refused', ...attemptOf({ attempt }) },
       );
@@ -74,8 +74,8 @@ function resourceDispatcher(id: string, { row, refuses }: ResourceOptions) {
     },
     actions: {
       ask: emit(({ event }) => toRequest(event as Received<Call>)),
-      agree: answer(true),
-      refuse: answer(false),
+      agree: respond(true),
+      refuse: respond(false),
       answerProbe: emit(({ event }) => {
         const { key, from, attempt } = event as Received<Probe>;
         return send(from, { type: 'reply', key, output: null, ...attemptOf({ attempt }) });
@@ -135,31 +135,33 @@ export function withResources<
   services: Services<TService, TNodes>,
   resources: Readonly<Record<TId, ResourceOptions>>,
 ): Services<TService | TId, TNodes & NodesById<TId>> {
-  const own = Object.keys(resources) as TId[];
-  const ids: readonly (TService | TId)[] = [...services.ids, ...own];
-  for (const id of own)
+  const resourceIds = Object.keys(resources) as TId[];
+  const ids: readonly (TService | TId)[] = [...services.ids, ...resourceIds];
+  for (const id of resourceIds)
     if ((services.ids as readonly string[]).includes(id))
       throw new UserError(`the resource ${id} has the same id as a service; rename it`);
-  const isOwn = (id: string): id is TId => (own as readonly string[]).includes(id);
-  const known = (id: string): TService => {
+  const isResource = (id: string): id is TId => (resourceIds as readonly string[]).includes(id);
+  const requireService = (id: string): TService => {
     if (!(ids as readonly string[]).includes(id))
       throw new UserError(`there is no service ${JSON.stringify(id)}${suggestion(id, ids)}`);
     return id as TService;
   };
-  const nodes = Object.fromEntries(own.map((id) => [id, defineResource(id, resources[id])]));
+  const nodes = Object.fromEntries(
+    resourceIds.map((id) => [id, defineResource(id, resources[id])]),
+  );
   return {
     ids,
     nodes: { ...services.nodes, ...nodes } as never,
     call(id, key, input) {
-      if (!isOwn(id)) return services.call(known(id), key, input);
+      if (!isResource(id)) return services.call(requireService(id), key, input);
       const call = { type: 'call', service: id, key } as const;
       return send(`${id}/desk`, input === undefined ? call : { ...call, input });
     },
     cancel(id, key) {
-      if (!isOwn(id)) return services.cancel(known(id), key);
+      if (!isResource(id)) return services.cancel(requireService(id), key);
       return send(`${id}/desk`, { type: 'cancel', service: id, key });
     },
-    effects: (id) => (isOwn(id) ? 'once' : services.effects(known(id))),
-    canHold: (id) => isOwn(id) || services.canHold?.(known(id)) === true,
+    effects: (id) => (isResource(id) ? 'once' : services.effects(requireService(id))),
+    canHold: (id) => isResource(id) || services.canHold?.(requireService(id)) === true,
   };
 }

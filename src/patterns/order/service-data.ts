@@ -74,11 +74,11 @@ export function applyChange(
 ): ServiceData {
   const before = rowOrDefault({ rows }, row, units);
   const wasHeld = rowOf(steps, call)?.status === 'held';
-  const takes = record === 'taken' || record === 'held';
+  const takesUnit = record === 'taken' || record === 'held';
   const after: Row = {
-    free: before.free - (takes ? 1 : 0) + (record === 'undone' ? 1 : 0),
+    free: before.free - (takesUnit ? 1 : 0) + (record === 'undone' ? 1 : 0),
     held: before.held + (record === 'held' ? 1 : 0) - (wasHeld ? 1 : 0),
-    reads: before.reads + (takes || record === 'sold-out' ? 1 : 0),
+    reads: before.reads + (takesUnit || record === 'sold-out' ? 1 : 0),
     soldOut: before.soldOut + (record === 'sold-out' ? 1 : 0),
   };
   const status = statusAfter[record];

@@ -9,7 +9,7 @@ const apply = <const C extends Change>(change: C) =>
   ({ type: 'apply', params: { change } }) as const;
 
 /** Executes the step. `reply` is the action that responds to the sender. */
-const execute = <const A extends string>(reply: A) =>
+const executeTransitions = <const A extends string>(reply: A) =>
   [
     { guard: 'isKnown', actions: reply },
     { guard: 'isRefused', actions: [apply('refused'), reply] },
@@ -48,18 +48,18 @@ const confirmTransitions = [
 
 /** The messages that a service handles under each coordination. */
 export const transitions = {
-  saga: { EXECUTE: execute('reply'), COMPENSATE: compensateTransitions('replyUndone') },
+  saga: { EXECUTE: executeTransitions('reply'), COMPENSATE: compensateTransitions('replyUndone') },
   reservation: {
     TRY: holdTransitions,
     CONFIRM: confirmTransitions,
     CANCEL: compensateTransitions('replyUndone'),
-    EXECUTE: execute('reply'),
+    EXECUTE: executeTransitions('reply'),
   },
   '2pc': {
     PREPARE: holdTransitions,
     COMMIT: confirmTransitions,
     ABORT: compensateTransitions('replyUndone'),
-    EXECUTE: execute('reply'),
+    EXECUTE: executeTransitions('reply'),
   },
   /** The transitions of a resource, which serves both sagas and two-phase commit. */
   resource: {
@@ -71,8 +71,8 @@ export const transitions = {
   },
   choreography: {
     // These events mean that the previous step is done, so this service executes its own.
-    ORDERED: execute('acknowledge'),
-    DONE: execute('acknowledge'),
+    ORDERED: executeTransitions('acknowledge'),
+    DONE: executeTransitions('acknowledge'),
     // These events mean that the next step failed or was undone, so this service compensates its own.
     REFUSED: compensateTransitions('acknowledge'),
     UNDONE: compensateTransitions('acknowledge'),

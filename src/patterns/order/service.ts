@@ -58,9 +58,9 @@ export interface ServiceContext extends Omit<ServiceInput, 'recovered'>, Service
 /** The row that an order affects: an item at stock, an account at payment, a parcel at shipping. */
 const rowOfOrder = (name: string, { call, item = 'i1', row }: Order): string =>
   row ?? (name === 'stock' ? item : call);
-const ownRow = ({ name }: ServiceContext, { order }: Event): string => rowOfOrder(name, order);
+const rowKeyOf = ({ name }: ServiceContext, { order }: Event): string => rowOfOrder(name, order);
 const rowData = (context: ServiceContext, event: Event) =>
-  rowOrDefault(context, ownRow(context, event), context.units);
+  rowOrDefault(context, rowKeyOf(context, event), context.units);
 const stepOf = ({ steps }: ServiceData, { order }: Event) => rowOf(steps, order.call);
 
 /** The reply for each status of a step. A duplicate request gets the same reply. */
@@ -79,16 +79,16 @@ function eventOf({ order, record }: ChangeRecord, { previous, next }: Neighbours
   return { type, order, to: previous };
 }
 
-function contextOf({ recovered, ...own }: ServiceInput): ServiceContext {
+function contextOf({ recovered, ...input }: ServiceInput): ServiceContext {
   let data = emptyData;
   let outbox: readonly PendingEvent[] = [];
   for (const record of recovered ?? [])
     if (record.record === 'acknowledged') outbox = withoutEvent(outbox, record);
     else {
-      data = applyChange(data, record, rowOfOrder(own.name, record.order), own.units);
-      if (own.neighbours) outbox = [...outbox, eventOf(record, own.neighbours)];
+      data = applyChange(data, record, rowOfOrder(input.name, record.order), input.units);
+      if (input.neighbours) outbox = [...outbox, eventOf(record, input.neighbours)];
     }
-  return { ...own, ...data, queue: [], outbox, hasRestarted: recovered !== undefined };
+  return { ...input, ...data, queue: [], outbox, hasRestarted: recovered !== undefined };
 }
 
 const sortedEntries = <T>(table: Table<T>) =>
@@ -127,7 +127,7 @@ const rules = setup({
     apply: enqueueActions(
       ({ context, event, enqueue }, { change }: { readonly change: Change }) => {
         const { order } = event;
-        const row = ownRow(context, event);
+        const row = rowKeyOf(context, event);
         const record: ChangeRecord = { record: change, order };
         const data = applyChange(context, record, row, context.units);
         const { free } = rowOrDefault(data, row, context.units);
@@ -157,8 +157,8 @@ const rules = setup({
     }),
     /** Handles the first request that waits for the unlocked row. */
     grantNext: enqueueActions(({ context, event, enqueue }) => {
-      const row = ownRow(context, event);
-      const next = context.queue.find((one) => ownRow(context, one) === row);
+      const row = rowKeyOf(context, event);
+      const next = context.queue.find((one) => rowKeyOf(context, one) === row);
       if (next === undefined) return;
       enqueue.assign({ queue: context.queue.filter((one) => one !== next) });
       enqueue.raise(next);

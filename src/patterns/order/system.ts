@@ -53,10 +53,10 @@ export const orderSystem = defineSystem({
   nodes: ({ coordination, orders, refusedBy, timeoutMs, units }) => {
     const timeout = constant(timeoutMs);
     const operations = Array.from({ length: orders }, (_, index): OrderOperation => {
-      const isRefused = index + 1 === orders && refusedBy !== 'any' && refusedBy !== 'nobody';
-      return { type: 'ORDER', call: `o${index + 1}`, ...(isRefused && { refusedBy }) };
+      const isRejected = index + 1 === orders && refusedBy !== 'any' && refusedBy !== 'nobody';
+      return { type: 'ORDER', call: `o${index + 1}`, ...(isRejected && { refusedBy }) };
     });
-    const serviceNamed = (name: ServiceName) => {
+    const serviceNode = (name: ServiceName) => {
       const input: ServiceInput = {
         name,
         units: name === 'stock' ? units : 1,
@@ -72,9 +72,9 @@ export const orderSystem = defineSystem({
     };
     return {
       shop: shopNode(coordination, operations, timeout),
-      stock: serviceNamed('stock'),
-      payment: serviceNamed('payment'),
-      shipping: serviceNamed('shipping'),
+      stock: serviceNode('stock'),
+      payment: serviceNode('payment'),
+      shipping: serviceNode('shipping'),
     };
   },
   starts: ({ refusedBy }) =>
@@ -104,14 +104,14 @@ function shopNode(
   timeout: Distribution,
 ): Node {
   if (coordination === 'choreography') {
-    const desk = defineProcess({
+    const dispatcher = defineProcess({
       machine: publisher,
       input: {},
       operations,
       delays: { publishAgain: timeout },
       recover: (recovered, input) => ({ ...input, recovered }),
     });
-    return defineNode({ processes: { desk } }) as unknown as Node;
+    return defineNode({ processes: { desk: dispatcher } }) as unknown as Node;
   }
   const order =
     coordination === 'saga'
@@ -125,13 +125,13 @@ function shopNode(
           recover: lastRecordOf,
           delays: { voteTimeout: timeout, retry: timeout },
         });
-  const desk = defineProcess({
+  const dispatcher = defineProcess({
     machine: shop,
     input: {},
     operations,
     recover: (recovered, input) => ({ ...input, recovered }),
   });
-  return defineNode({ processes: { desk }, families: { order } }) as unknown as Node;
+  return defineNode({ processes: { desk: dispatcher }, families: { order } }) as unknown as Node;
 }
 
 /** Checks isolation, which holds for some kinds of coordination and not for others. */

@@ -77,23 +77,23 @@ const optionsByKind: Readonly<Record<Backoff['kind'], readonly string[]>> = {
 };
 
 /** The back-off with all defaults. An option that its kind does not use is rejected. */
-export function resolveBackoff(given: Backoff): Backoff {
+export function resolveBackoff(options: Backoff): Backoff {
   const check = optionValidators('retry');
-  if (typeof given !== 'object' || given === null) check.bad('backoff', given, 'an object');
-  check.oneOf('backoff.kind', given.kind, Object.keys(optionsByKind));
-  check.names(given, optionsByKind[given.kind], 'backoff.');
-  check.duration('backoff.ms', given.ms);
-  const full = {
-    ...(hasGrowthFactor(given) ? { factor: 2 } : {}),
-    ...(given.kind === 'constant' ? {} : { capMs: defaultCapMs }),
-    ...(given.kind.startsWith('decorrelated') ? {} : { jitter: 'none' }),
-    ...given,
+  if (typeof options !== 'object' || options === null) check.bad('backoff', options, 'an object');
+  check.oneOf('backoff.kind', options.kind, Object.keys(optionsByKind));
+  check.names(options, optionsByKind[options.kind], 'backoff.');
+  check.duration('backoff.ms', options.ms);
+  const resolved = {
+    ...(hasGrowthFactor(options) ? { factor: 2 } : {}),
+    ...(options.kind === 'constant' ? {} : { capMs: defaultCapMs }),
+    ...(options.kind.startsWith('decorrelated') ? {} : { jitter: 'none' }),
+    ...options,
   } as Backoff;
-  if ('capMs' in full) check.duration('backoff.capMs', full.capMs as number);
-  if (hasGrowthFactor(full))
-    check.number('backoff.factor', full.factor as number, 1, Number.MAX_VALUE);
-  validateJitter('jitter' in full ? (full.jitter as Jitter) : 'none');
-  return full;
+  if ('capMs' in resolved) check.duration('backoff.capMs', resolved.capMs as number);
+  if (hasGrowthFactor(resolved))
+    check.number('backoff.factor', resolved.factor as number, 1, Number.MAX_VALUE);
+  validateJitter('jitter' in resolved ? (resolved.jitter as Jitter) : 'none');
+  return resolved;
 }
 
 type GrowingBackoff = Extract<Backoff, { readonly factor?: number }>;
@@ -183,7 +183,7 @@ export function delayAt(backoff: Backoff, n: number, r: number, previous?: Drawn
 
 /** The distribution of the backoff before retry `n`, for jitter that is not modelled as a choice. */
 export function delayDistribution(backoff: Backoff, n: number): Distribution {
-  const least = delayAt(backoff, n, 0);
-  const most = delayAt(backoff, n, 1);
-  return least === most ? constant(least) : uniform(least, most);
+  const minMs = delayAt(backoff, n, 0);
+  const maxMs = delayAt(backoff, n, 1);
+  return minMs === maxMs ? constant(minMs) : uniform(minMs, maxMs);
 }

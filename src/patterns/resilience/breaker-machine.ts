@@ -84,16 +84,16 @@ function findCall({ context, event }: Args): Admitted | undefined {
   return findCallOfMessage(context.admitted, event);
 }
 
-/** The machine of the circuit breaker policy. `place` gives its process name and the layer below. */
-export function breakerMachine(options: ResolvedBreakerOptions, place: Place) {
+/** The machine of the circuit breaker policy. `layer` gives its process name and the layer below. */
+export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
   const { window, above, onSuccess, on, permits, mayFail, tagged, probe, open } = options;
   const limit = window.kind === 'consecutive' ? undefined : window.slow?.afterMs;
   const isCounted = ({ context, event }: Args, one: Admitted | undefined): boolean =>
     one !== undefined && (!tagged || one.epoch === context.epoch) && event.type !== 'cancel';
   const resultOf = (args: Args): Result => {
     const { event } = args;
-    const since = (event.now ?? 0) - (findCall(args)?.atMs ?? 0);
-    return { failed: event.type === 'failed', slow: limit !== undefined && since >= limit };
+    const elapsedMs = (event.now ?? 0) - (findCall(args)?.atMs ?? 0);
+    return { failed: event.type === 'failed', slow: limit !== undefined && elapsedMs >= limit };
   };
   const windowAfter = (args: Args) =>
     recordResult(window, args.context.window, resultOf(args), args.event.now);
@@ -143,7 +143,7 @@ export function breakerMachine(options: ResolvedBreakerOptions, place: Place) {
         const at = event.now === undefined ? {} : { atMs: event.now };
         const admitted: Admitted = { ...call, epoch: context.epoch, ...at };
         enqueue.assign({ admitted: withCall(context.admitted, admitted) });
-        enqueue.emit(place.below(toCallMessage(call)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       reject: emit(({ event }) => {
         const call = toPendingCall(event as Received<Call>);
@@ -160,7 +160,7 @@ export function breakerMachine(options: ResolvedBreakerOptions, place: Place) {
       }),
       tellBelow: emit(({ context, event }) => {
         const call = findCall({ context, event }) as Admitted;
-        return place.below(toCancelMessage(call, (event as Cancel).answered === true));
+        return layer.below(toCancelMessage(call, (event as Cancel).answered === true));
       }),
       forget: assign({
         admitted: (args) => without(args.context.admitted, findCall(args)),
@@ -173,9 +173,9 @@ export function breakerMachine(options: ResolvedBreakerOptions, place: Place) {
         opened: ({ context }) => (typeof open === 'function' ? context.opened + 1 : 0),
       }),
       forgetOpenings: assign({ opened: 0 }),
-      noteOpened: emit(() => mark('opened', { policy: place.name })),
-      noteHalfOpen: emit(() => mark('half-opened', { policy: place.name })),
-      noteClosed: emit(() => mark('closed', { policy: place.name })),
+      noteOpened: emit(() => mark('opened', { policy: layer.name })),
+      noteHalfOpen: emit(() => mark('half-opened', { policy: layer.name })),
+      noteClosed: emit(() => mark('closed', { policy: layer.name })),
     },
     delays: { open: 0, probe: 0 },
   }).createMachine({

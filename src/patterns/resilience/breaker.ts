@@ -8,9 +8,9 @@ import { isCalleeFailure, type Policy } from './policy.ts';
 import { optionValidators } from './validation.ts';
 import { readsClock, resolveWindow } from './window.ts';
 
-function resolveOptions(given: BreakerOptions): ResolvedBreakerOptions {
+function resolveOptions(options: BreakerOptions): ResolvedBreakerOptions {
   const check = optionValidators('circuitBreaker');
-  check.names(given, [
+  check.names(options, [
     'window',
     'above',
     'onSuccess',
@@ -21,7 +21,7 @@ function resolveOptions(given: BreakerOptions): ResolvedBreakerOptions {
     'probe',
     'tagged',
   ]);
-  const full: ResolvedBreakerOptions = {
+  const resolved: ResolvedBreakerOptions = {
     above: false,
     onSuccess: false,
     permits: 1,
@@ -30,20 +30,20 @@ function resolveOptions(given: BreakerOptions): ResolvedBreakerOptions {
     open: constant(5000),
     probe: constant(10_000),
     on: isCalleeFailure,
-    ...given,
-    window: resolveWindow(given.window ?? { kind: 'consecutive', failures: 5 }),
+    ...options,
+    window: resolveWindow(options.window ?? { kind: 'consecutive', failures: 5 }),
   };
-  check.flag('above', full.above);
-  check.flag('onSuccess', full.onSuccess);
-  check.flag('tagged', full.tagged);
-  check.errors('on', full.on);
-  if (typeof full.open !== 'function') check.law('open', full.open);
-  check.whole('permits', full.permits, 1);
-  check.whole('mayFail', full.mayFail, 0);
-  if (full.mayFail >= full.permits)
-    check.bad('mayFail', full.mayFail, `below permits, which is ${full.permits}`);
-  if (full.probe !== null) check.law('probe', full.probe);
-  return full;
+  check.flag('above', resolved.above);
+  check.flag('onSuccess', resolved.onSuccess);
+  check.flag('tagged', resolved.tagged);
+  check.errors('on', resolved.on);
+  if (typeof resolved.open !== 'function') check.law('open', resolved.open);
+  check.whole('permits', resolved.permits, 1);
+  check.whole('mayFail', resolved.mayFail, 0);
+  if (resolved.mayFail >= resolved.permits)
+    check.bad('mayFail', resolved.mayFail, `below permits, which is ${resolved.permits}`);
+  if (resolved.probe !== null) check.law('probe', resolved.probe);
+  return resolved;
 }
 
 /**
@@ -54,14 +54,14 @@ function resolveOptions(given: BreakerOptions): ResolvedBreakerOptions {
  * Throws a {@link UserError} for an invalid option.
  */
 export function circuitBreaker(options: BreakerOptions = {}): Policy {
-  const full = resolveOptions(options);
+  const resolved = resolveOptions(options);
   return {
     kind: 'circuit-breaker',
-    options: full,
-    parts(place) {
-      const { open, probe, window } = full;
+    options: resolved,
+    parts(layer) {
+      const { open, probe, window } = resolved;
       const process = defineProcess({
-        machine: breakerMachine(full, place),
+        machine: breakerMachine(resolved, layer),
         delays: {
           open: ({ context }) => (typeof open === 'function' ? open(context.opened) : open),
           ...(probe === null ? {} : { probe }),

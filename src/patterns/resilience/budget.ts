@@ -43,14 +43,14 @@ export function afterRetry(budget: Budget | undefined, bucket: number): number {
   return budget?.kind === 'tokens' ? bucket - budget.callsPerRetry : bucket;
 }
 
-/** Whether the budget allows another retry. `calls` is the number of open calls, of which `retried` are retrying. */
+/** Whether the budget allows another retry. `calls` is the number of open calls, of which `retryCount` are retrying. */
 export function allowsRetry(
   budget: Budget | undefined,
   bucket: number,
   calls: number,
-  retried: number,
+  retryCount: number,
 ): boolean {
   if (budget === undefined) return true;
   if (budget.kind === 'tokens') return bucket >= budget.callsPerRetry;
-  return retried < Math.max(budget.floor, budget.ratio * calls);
+  return retryCount < Math.max(budget.floor, budget.ratio * calls);
 }

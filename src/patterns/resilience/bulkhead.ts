@@ -66,8 +66,8 @@ function findQueuedCall({ context, event }: Args): Placed | undefined {
   return findHeldCall(context.waiting, event);
 }
 
-function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, place: Place) {
-  const family = place.family('wait');
+function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, layer: Place) {
+  const family = layer.family('wait');
   return setup({
     types: {
       context: {} as BulkheadContext,
@@ -88,7 +88,7 @@ function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, place: 
       letThrough: enqueueActions(({ context, event, enqueue }) => {
         const call = toPendingCall(event as Received<Call>);
         enqueue.assign({ using: withCall(context.using, call) });
-        enqueue.emit(place.below(toCallMessage(call)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       wait: enqueueActions(({ context, event, enqueue }) => {
         const call = assignSlot(event, context.waiting);
@@ -104,20 +104,20 @@ function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, place: 
         const call = findOpenCall({ context, event });
         if (call === undefined) return;
         enqueue.assign({ using: without(context.using, call) });
-        const answer = event as Received<Reply> | Received<Failed>;
-        if (call.isOrphan !== true) enqueue.emit(send(call.from, responseOf(call, answer)));
+        const response = event as Received<Reply> | Received<Failed>;
+        if (call.isOrphan !== true) enqueue.emit(send(call.from, responseOf(call, response)));
       }),
       /** A free permit goes to the call that has waited longest, in the same step. */
       handOver: enqueueActions(({ context, enqueue }) => {
         const [next] = context.waiting;
         if (next === undefined || context.using.length >= limit) return;
-        const { place: counted, ...call } = next;
+        const { place: slot, ...call } = next;
         enqueue.assign({
           waiting: without(context.waiting, next),
           using: withCall(context.using, call),
         });
-        if (waitsAtMost !== undefined) enqueue.emit(stop(family, String(counted)));
-        enqueue.emit(place.below(toCallMessage(call)));
+        if (waitsAtMost !== undefined) enqueue.emit(stop(family, String(slot)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       rejectWaited: emit((args) => {
         const call = findQueuedCall(args) as Placed;
@@ -135,7 +135,7 @@ function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, place: 
       }),
       tellBelow: emit(({ context, event }) => {
         const { answered } = event as Cancel;
-        return place.below(
+        return layer.below(
           toCancelMessage(findOpenCall({ context, event }) as Out, answered === true),
         );
       }),
@@ -145,7 +145,7 @@ function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, place: 
        */
       orphan: enqueueActions(({ context, event, enqueue }) => {
         const call = findOpenCall({ context, event }) as Out;
-        enqueue.emit(place.below(toCancelMessage(call, true)));
+        enqueue.emit(layer.below(toCancelMessage(call, true)));
         enqueue.assign({ using: replaced(context.using, call, { ...call, isOrphan: true }) });
       }),
     },
@@ -188,17 +188,17 @@ function bulkheadMachine({ limit, queue, waitsAtMost }: ResolvedOptions, place: 
 export function bulkhead(options: BulkheadOptions = {}): Policy {
   const check = optionValidators('bulkhead');
   check.names(options, ['limit', 'queue', 'waitsAtMost']);
-  const full: ResolvedOptions = { limit: 10, queue: 0, ...options };
-  check.whole('limit', full.limit, 1);
-  check.bound('queue', full.queue, 0);
-  const { waitsAtMost } = full;
+  const resolved: ResolvedOptions = { limit: 10, queue: 0, ...options };
+  check.whole('limit', resolved.limit, 1);
+  check.bound('queue', resolved.queue, 0);
+  const { waitsAtMost } = resolved;
   if (waitsAtMost !== undefined) check.law('waitsAtMost', waitsAtMost);
   return {
     kind: 'bulkhead',
-    options: full,
-    parts: (place) => ({
-      process: defineProcess({ machine: bulkheadMachine(full, place) }),
-      families: timerFamily(place, 'wait', waitsAtMost),
+    options: resolved,
+    parts: (layer) => ({
+      process: defineProcess({ machine: bulkheadMachine(resolved, layer) }),
+      families: timerFamily(layer, 'wait', waitsAtMost),
     }),
   };
 }

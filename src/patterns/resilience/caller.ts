@@ -84,21 +84,21 @@ export function stackPolicies(
     const { to } = direct(message);
     return send(names[depth] ?? to, message);
   };
-  const built = policies.map((policy, index) => {
+  const layers = policies.map((policy, index) => {
     const name = names[index] as string;
-    const place: Place = {
+    const layer: Place = {
       name,
-      family: (of) => `${name}-${of}`,
+      family: (suffix) => `${name}-${suffix}`,
       below: (message) => sent(index + 1, message),
       direct,
       effects,
     };
-    return policy.parts(place);
+    return policy.parts(layer);
   });
   const processes: Guarded['processes'] = Object.fromEntries(
-    built.map(({ process }, index) => [names[index], process]),
+    layers.map(({ process }, index) => [names[index], process]),
   );
-  const families: Guarded['families'] = Object.assign({}, ...built.map((one) => one.families));
+  const families: Guarded['families'] = Object.assign({}, ...layers.map((one) => one.families));
   return { names, processes, families, sent };
 }
 

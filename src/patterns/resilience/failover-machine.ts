@@ -27,11 +27,11 @@ import {
   isUnhealthy,
   nextTarget,
   type Placement,
-  sentTo,
   targetNamed,
   targetOfTimer,
   updateTarget,
   withResult,
+  withTarget,
 } from './placements.ts';
 import {
   type PendingCall,
@@ -52,13 +52,13 @@ type ServiceResponse = Received<Reply> | Received<Failed>;
  */
 const byName = (check: unknown) => check as (name: string) => boolean;
 
-/** The machine of the failover policy. `place` gives its process name and the layer below. */
-export function failoverMachine(options: ResolvedFailoverOptions, place: Place) {
+/** The machine of the failover policy. `layer` gives its process name and the layer below. */
+export function failoverMachine(options: ResolvedFailoverOptions, layer: Place) {
   const { targets: names, on, eject, maxShare, panicBelow, probes, forgive } = options;
   const families = {
-    ejection: place.family('ejection'),
-    forgiveness: place.family('forgiveness'),
-    prober: place.family('prober'),
+    ejection: layer.family('ejection'),
+    forgiveness: layer.family('forgiveness'),
+    prober: layer.family('prober'),
   };
   return setup({
     types: {
@@ -117,16 +117,16 @@ export function failoverMachine(options: ResolvedFailoverOptions, place: Place) 
         enqueue.assign({
           calls: withCall(context.calls, { ...call, tried: [], epoch: 0, isOther: true }),
         });
-        enqueue.emit(place.below(toCallMessage(call)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       begin: enqueueActions(({ context, event, enqueue, check }) => {
         const target = firstTarget(options, context) as string;
-        const fresh: Placement = { ...assignSlot(event, context.calls), tried: [], epoch: 0 };
-        const call = sentTo(context, fresh, target, event.now);
+        const placement: Placement = { ...assignSlot(event, context.calls), tried: [], epoch: 0 };
+        const call = withTarget(context, placement, target, event.now);
         if (byName(check)('isPanic'))
-          enqueue.emit(mark('panicked', { policy: place.name, key: call.key }));
+          enqueue.emit(mark('panicked', { policy: layer.name, key: call.key }));
         enqueue.assign({ calls: withCall(context.calls, call), last: target });
-        enqueue.emit(place.below(toCallMessage(downstreamCall(call))));
+        enqueue.emit(layer.below(toCallMessage(downstreamCall(call))));
       }),
       reject: emit(({ event }) => {
         const call = assignSlot(event, []);
@@ -135,10 +135,10 @@ export function failoverMachine(options: ResolvedFailoverOptions, place: Place) 
       failOver: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Placement;
         const target = nextTarget(options, { context, event }) as string;
-        const moved = sentTo(context, call, target, event.now);
-        enqueue.assign({ calls: replaced(context.calls, call, moved), last: target });
+        const rerouted = withTarget(context, call, target, event.now);
+        enqueue.assign({ calls: replaced(context.calls, call, rerouted), last: target });
         enqueue.emit(mark('failed-over', { key: call.key, to: target }));
-        enqueue.emit(place.below(toCallMessage(downstreamCall(moved))));
+        enqueue.emit(layer.below(toCallMessage(downstreamCall(rerouted))));
       }),
       /** Records the response in its target's health, and ejects the target if it is unhealthy and may be ejected. */
       count: enqueueActions(({ enqueue, check }) => {
@@ -162,7 +162,7 @@ export function failoverMachine(options: ResolvedFailoverOptions, place: Place) 
             recent: [],
           }),
         });
-        enqueue.emit(mark('ejected', { policy: place.name, target: name }));
+        enqueue.emit(mark('ejected', { policy: layer.name, target: name }));
         if (forgive !== null) enqueue.emit(stop(families.forgiveness, name));
         enqueue.emit(start(families.ejection, name, { of: times }));
       }),
@@ -170,7 +170,7 @@ export function failoverMachine(options: ResolvedFailoverOptions, place: Place) 
         const name = targetOfTimer({ context, event });
         const epoch = epochAfter(context, name);
         enqueue.assign({ targets: updateTarget(context, name, { isEjected: false, epoch }) });
-        enqueue.emit(mark('readmitted', { policy: place.name, target: name }));
+        enqueue.emit(mark('readmitted', { policy: layer.name, target: name }));
         if (forgive !== null && (targetNamed(context, name)?.times ?? 0) > 0)
           enqueue.emit(start(families.forgiveness, name, {}));
       }),
@@ -185,21 +185,21 @@ export function failoverMachine(options: ResolvedFailoverOptions, place: Place) 
         targets: ({ context, event }) => {
           const { target, isGood } = event as ProbeResult;
           const { isDown, row } = targetNamed(context, target) as Target;
-          const most = Math.max(probes?.bad ?? 1, probes?.good ?? 1);
+          const maxStreak = Math.max(probes?.bad ?? 1, probes?.good ?? 1);
           return updateTarget(context, target, {
-            row: isDown === isGood ? Math.min(row + 1, most) : 0,
+            row: isDown === isGood ? Math.min(row + 1, maxStreak) : 0,
           });
         },
       }),
       takeDown: enqueueActions(({ context, event, enqueue }) => {
         const { target } = event as ProbeResult;
         enqueue.assign({ targets: updateTarget(context, target, { isDown: true, row: 0 }) });
-        enqueue.emit(mark('taken-down', { policy: place.name, target }));
+        enqueue.emit(mark('taken-down', { policy: layer.name, target }));
       }),
       bringUp: enqueueActions(({ context, event, enqueue }) => {
         const { target } = event as ProbeResult;
         enqueue.assign({ targets: updateTarget(context, target, { isDown: false, row: 0 }) });
-        enqueue.emit(mark('brought-up', { policy: place.name, target }));
+        enqueue.emit(mark('brought-up', { policy: layer.name, target }));
       }),
       passOn: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Placement;
@@ -208,7 +208,7 @@ export function failoverMachine(options: ResolvedFailoverOptions, place: Place) 
       }),
       tellBelow: emit(({ context, event }) => {
         const call = findCall({ context, event }) as Placement;
-        return place.below(
+        return layer.below(
           toCancelMessage(downstreamCall(call), (event as Cancel).answered === true),
         );
       }),

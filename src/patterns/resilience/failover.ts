@@ -27,47 +27,49 @@ const optionNames = [
   'panic',
 ];
 
-function resolveProbes(given: Probes): Required<Probes> {
+function resolveProbes(options: Probes): Required<Probes> {
   const check = optionValidators('failover');
-  check.names(given, ['every', 'within', 'bad', 'good'], 'probes.');
-  const full = { every: constant(5000), within: constant(1000), bad: 3, good: 2, ...given };
-  check.law('probes.every', full.every);
-  check.law('probes.within', full.within);
-  check.whole('probes.bad', full.bad, 1);
-  check.whole('probes.good', full.good, 1);
-  return full;
+  check.names(options, ['every', 'within', 'bad', 'good'], 'probes.');
+  const resolved = { every: constant(5000), within: constant(1000), bad: 3, good: 2, ...options };
+  check.law('probes.every', resolved.every);
+  check.law('probes.within', resolved.within);
+  check.whole('probes.bad', resolved.bad, 1);
+  check.whole('probes.good', resolved.good, 1);
+  return resolved;
 }
 
-function resolveOptions(given: FailoverOptions): ResolvedFailoverOptions {
+function resolveOptions(options: FailoverOptions): ResolvedFailoverOptions {
   const check = optionValidators('failover');
-  check.names(given, optionNames);
-  check.services('targets', given.targets);
-  if (given.targets.length === 0)
-    check.bad('targets', given.targets, 'a list of at least one service');
-  const full = {
+  check.names(options, optionNames);
+  check.services('targets', options.targets);
+  if (options.targets.length === 0)
+    check.bad('targets', options.targets, 'a list of at least one service');
+  const resolved = {
     choose: 'priority' as const,
-    attempts: given.targets.length,
+    attempts: options.targets.length,
     on: isCalleeFailure,
     maxShare: 0.5,
     panicBelow: 0,
     panic: 'route' as const,
     forgive: constant(10_000),
     eject: (times: number) => constant(Math.min(30_000 * times, 300_000)),
-    ...given,
-    window: resolveWindow(given.window ?? { kind: 'consecutive', failures: 5 }, 'failover'),
-    outlier: given.outlier === undefined ? undefined : resolveOutlier(given.outlier),
+    ...options,
+    window: resolveWindow(options.window ?? { kind: 'consecutive', failures: 5 }, 'failover'),
+    outlier: options.outlier === undefined ? undefined : resolveOutlier(options.outlier),
     probes:
-      given.probes === undefined || given.probes === null ? null : resolveProbes(given.probes),
+      options.probes === undefined || options.probes === null
+        ? null
+        : resolveProbes(options.probes),
   };
-  check.oneOf('choose', full.choose, ['priority', 'round-robin', 'sticky']);
-  check.whole('attempts', full.attempts, 1);
-  check.errors('on', full.on);
-  if (typeof full.eject !== 'function') check.law('eject', full.eject);
-  if (full.forgive !== null) check.law('forgive', full.forgive);
-  check.number('maxShare', full.maxShare, 0, 1);
-  check.number('panicBelow', full.panicBelow, 0, 1);
-  check.oneOf('panic', full.panic, ['route', 'reject']);
-  return full;
+  check.oneOf('choose', resolved.choose, ['priority', 'round-robin', 'sticky']);
+  check.whole('attempts', resolved.attempts, 1);
+  check.errors('on', resolved.on);
+  if (typeof resolved.eject !== 'function') check.law('eject', resolved.eject);
+  if (resolved.forgive !== null) check.law('forgive', resolved.forgive);
+  check.number('maxShare', resolved.maxShare, 0, 1);
+  check.number('panicBelow', resolved.panicBelow, 0, 1);
+  check.oneOf('panic', resolved.panic, ['route', 'reject']);
+  return resolved;
 }
 
 /**
@@ -78,29 +80,29 @@ function resolveOptions(given: FailoverOptions): ResolvedFailoverOptions {
  * Throws a {@link UserError} for an invalid option.
  */
 export function failover(options: FailoverOptions): Policy {
-  const full = resolveOptions(options);
+  const resolved = resolveOptions(options);
   return {
     kind: 'failover',
-    options: full,
-    parts(place) {
-      const { targets, eject, forgive, probes, window } = full;
+    options: resolved,
+    parts(layer) {
+      const { targets, eject, forgive, probes, window } = resolved;
       // This lookup throws for an unknown service, so it is rejected before any call.
-      for (const one of targets) place.effects(one);
+      for (const one of targets) layer.effects(one);
       const ejection = defineFamily({
         machine: variableTimerMachine,
         delays: {
           time: ({ context: { of } }) => (typeof eject === 'function' ? eject(of) : eject),
         },
       });
-      const machine = failoverMachine(full, place);
+      const machine = failoverMachine(resolved, layer);
       return {
         process: defineProcess({ machine, clock: readsClock(window) }) as unknown as Process,
         families: {
-          [place.family('ejection')]: ejection,
-          ...timerFamily(place, 'forgiveness', forgive),
+          [layer.family('ejection')]: ejection,
+          ...timerFamily(layer, 'forgiveness', forgive),
           ...(probes !== null && {
-            [place.family('prober')]: defineFamily({
-              machine: proberMachine(place),
+            [layer.family('prober')]: defineFamily({
+              machine: proberMachine(layer),
               delays: { every: probes.every, within: probes.within },
             }),
           }),

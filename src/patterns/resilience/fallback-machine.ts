@@ -135,18 +135,18 @@ function findCall({ context: { calls }, event }: Args): Backed | undefined {
 }
 
 /** The machine of the fallback policy. `place` gives its process name and the layer below. */
-export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptions, place: Place) {
-  const families = { age: place.family('age'), limit: place.family('limit') };
-  const caching = give.kind === 'cached' ? give : undefined;
+export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptions, layer: Place) {
+  const families = { age: layer.family('age'), limit: layer.family('limit') };
+  const cacheOptions = give.kind === 'cached' ? give : undefined;
   const other = give.kind === 'service' ? give : undefined;
-  const otherCall = (call: Backed): PendingCall => {
+  const serviceCall = (call: Backed): PendingCall => {
     const { input: _, ...rest } = fallbackCall(call, other?.service ?? '');
     const input = other?.input(call.input ?? null, call.failedWith ?? '');
     return { ...rest, ...(input === undefined || input === null ? {} : { input }) };
   };
   /** The cache key of a call. Calls with the same cache key share a cached response. */
   const nameOf = (call: PendingCall | undefined): string =>
-    call === undefined ? '' : canonical(caching?.by(call.service, call.input ?? null) ?? null);
+    call === undefined ? '' : canonical(cacheOptions?.by(call.service, call.input ?? null) ?? null);
   const cachedFor = (
     context: FallbackContext,
     call: PendingCall | undefined,
@@ -154,8 +154,8 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
   const degradedReply = (call: PendingCall, output: unknown): Reply => {
     return responseOf(call, { type: 'reply', key: call.key, output, degraded: true }) as Reply;
   };
-  const noteDegraded = (call: PendingCall, error: string) =>
-    mark('degraded', { policy: place.name, key: call.key, error });
+  const markDegraded = (call: PendingCall, error: string) =>
+    mark('degraded', { policy: layer.name, key: call.key, error });
   return setup({
     types: {
       context: {} as FallbackContext,
@@ -178,7 +178,7 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
       hasKept: (args) => cachedFor(args.context, findCall(args)) !== undefined,
       asksElsewhere: () => other !== undefined,
       /** Whether the response is to be cached. A degraded response is not. */
-      isFull: ({ event }) => caching !== undefined && (event as Reply).degraded !== true,
+      isFull: ({ event }) => cacheOptions !== undefined && (event as Reply).degraded !== true,
       isAge: ({ event }) => (event as Finished).family === families.age,
       isAnsweredHere: (args) =>
         findCall(args)?.failedWith !== undefined && (args.event as Cancel).answered === true,
@@ -188,7 +188,7 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
       begin: enqueueActions(({ context, event, enqueue }) => {
         const call = assignSlot(event, context.calls);
         enqueue.assign({ calls: withCall(context.calls, call) });
-        enqueue.emit(place.below(toCallMessage(call)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       passOn: emit(({ context, event }) => {
         const call = findCall({ context, event }) as Backed;
@@ -198,19 +198,19 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
       keep: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event });
         const before = cachedFor(context, call);
-        const [oldest, ...younger] = context.kept;
+        const [oldest, ...newer] = context.kept;
         const others =
-          before !== undefined || context.kept.length < (caching?.size ?? 1)
+          before !== undefined || context.kept.length < (cacheOptions?.size ?? 1)
             ? context.kept.filter((one) => one !== before)
-            : younger;
-        const gone = before ?? (others === younger ? oldest : undefined);
-        const free = lowestFreeSlot(others.map((one) => one.place));
+            : newer;
+        const evicted = before ?? (others === newer ? oldest : undefined);
+        const slot = lowestFreeSlot(others.map((one) => one.place));
         const { output } = event as Reply;
-        const kept: CacheEntry = { of: nameOf(call), output: output ?? null, place: free };
-        enqueue.assign({ kept: [...others, kept] });
-        if ((caching?.maxAge ?? null) === null) return;
-        if (gone !== undefined) enqueue.emit(stop(families.age, String(gone.place)));
-        enqueue.emit(start(families.age, String(free), {}));
+        const entry: CacheEntry = { of: nameOf(call), output: output ?? null, place: slot };
+        enqueue.assign({ kept: [...others, entry] });
+        if ((cacheOptions?.maxAge ?? null) === null) return;
+        if (evicted !== undefined) enqueue.emit(stop(families.age, String(evicted.place)));
+        enqueue.emit(start(families.age, String(slot), {}));
       }),
       /** Removes a cache entry that has reached its maximum age. */
       expire: assign({
@@ -227,12 +227,12 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
             : give.kind === 'value'
               ? give.value
               : null;
-        enqueue.emit(noteDegraded(call, error));
+        enqueue.emit(markDegraded(call, error));
         enqueue.emit(send(call.from, degradedReply(call, output ?? null)));
       }),
       giveKept: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Backed;
-        enqueue.emit(noteDegraded(call, (event as Failed).error));
+        enqueue.emit(markDegraded(call, (event as Failed).error));
         enqueue.emit(send(call.from, degradedReply(call, cachedFor(context, call)?.output)));
       }),
       askElsewhere: enqueueActions(({ context, event, enqueue }) => {
@@ -240,11 +240,11 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
         const fallbackCall: Backed = { ...call, failedWith: (event as Failed).error };
         enqueue.assign({ calls: replaced(context.calls, call, fallbackCall) });
         if (other?.within !== null) enqueue.emit(start(families.limit, String(call.place), {}));
-        enqueue.emit(place.direct(toCallMessage(otherCall(fallbackCall))));
+        enqueue.emit(layer.direct(toCallMessage(serviceCall(fallbackCall))));
       }),
       giveOther: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Backed;
-        enqueue.emit(noteDegraded(call, call.failedWith ?? ''));
+        enqueue.emit(markDegraded(call, call.failedWith ?? ''));
         enqueue.emit(send(call.from, degradedReply(call, (event as Reply).output)));
       }),
       /** No fallback response is available, so the call fails with the callee's error. */
@@ -253,10 +253,10 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
         return send(call.from, toFailedMessage(call, call.failedWith ?? ''));
       }),
       takeBackElsewhere: emit(({ context, event }) =>
-        place.direct(toCancelMessage(otherCall(findCall({ context, event }) as Backed), false)),
+        layer.direct(toCancelMessage(serviceCall(findCall({ context, event }) as Backed), false)),
       ),
       tellBelow: emit(({ context, event }) =>
-        place.below(
+        layer.below(
           toCancelMessage(
             findCall({ context, event }) as Backed,
             event.type === 'cancel' && event.answered === true,

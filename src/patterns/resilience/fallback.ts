@@ -14,36 +14,37 @@ import { timerFamily } from './held-calls.ts';
 import type { Policy } from './policy.ts';
 import { optionValidators } from './validation.ts';
 
-function resolveReplacement(given: Given): Resolved<Given> {
+function resolveReplacement(options: Given): Resolved<Given> {
   const check = optionValidators('fallback');
-  if (typeof given !== 'object' || given === null)
-    check.bad('give', given, 'an object, such as { kind: "value", value: [] }');
-  check.oneOf('give.kind', given.kind, ['value', 'computed', 'cached', 'service']);
-  switch (given.kind) {
+  if (typeof options !== 'object' || options === null)
+    check.bad('give', options, 'an object, such as { kind: "value", value: [] }');
+  check.oneOf('give.kind', options.kind, ['value', 'computed', 'cached', 'service']);
+  switch (options.kind) {
     case 'value':
-      check.names(given, ['kind', 'value'], 'give.');
-      canonical(given.value ?? null, 'fallback: give.value');
-      return given;
+      check.names(options, ['kind', 'value'], 'give.');
+      canonical(options.value ?? null, 'fallback: give.value');
+      return options;
     case 'computed':
-      check.names(given, ['kind', 'of'], 'give.');
-      check.function('give.of', given.of);
-      return given;
+      check.names(options, ['kind', 'of'], 'give.');
+      check.function('give.of', options.of);
+      return options;
     case 'cached': {
-      check.names(given, ['kind', 'maxAge', 'by', 'size'], 'give.');
-      const by = (service: string, input: unknown) => [service, input];
-      const full = { by, size: 100, ...given };
-      if (full.maxAge !== null) check.law('give.maxAge', full.maxAge);
-      check.function('give.by', full.by);
-      check.whole('give.size', full.size, 1);
-      return full;
+      check.names(options, ['kind', 'maxAge', 'by', 'size'], 'give.');
+      const cacheKeyOf = (service: string, input: unknown) => [service, input];
+      const resolved = { by: cacheKeyOf, size: 100, ...options };
+      if (resolved.maxAge !== null) check.law('give.maxAge', resolved.maxAge);
+      check.function('give.by', resolved.by);
+      check.whole('give.size', resolved.size, 1);
+      return resolved;
     }
     case 'service': {
-      check.names(given, ['kind', 'service', 'within', 'input'], 'give.');
-      const full = { within: constant(1000), input: (input: unknown) => input, ...given };
-      if (typeof full.service !== 'string') check.bad('give.service', full.service, 'a service');
-      if (full.within !== null) check.law('give.within', full.within);
-      check.function('give.input', full.input);
-      return full;
+      check.names(options, ['kind', 'service', 'within', 'input'], 'give.');
+      const resolved = { within: constant(1000), input: (input: unknown) => input, ...options };
+      if (typeof resolved.service !== 'string')
+        check.bad('give.service', resolved.service, 'a service');
+      if (resolved.within !== null) check.law('give.within', resolved.within);
+      check.function('give.input', resolved.input);
+      return resolved;
     }
   }
 }
@@ -58,26 +59,26 @@ function resolveReplacement(given: Given): Resolved<Given> {
 export function fallback(options: FallbackOptions): Policy {
   const check = optionValidators('fallback');
   check.names(options, ['give', 'on', 'onRejection']);
-  const full: ResolvedFallbackOptions = {
+  const resolved: ResolvedFallbackOptions = {
     on: () => true,
     onRejection: true,
     ...options,
     give: resolveReplacement(options.give),
   };
-  check.errors('on', full.on);
-  check.flag('onRejection', full.onRejection);
+  check.errors('on', resolved.on);
+  check.flag('onRejection', resolved.onRejection);
   return {
     kind: 'fallback',
-    options: full,
-    parts(place) {
-      const { give } = full;
+    options: resolved,
+    parts(layer) {
+      const { give } = resolved;
       // This lookup throws for an unknown service, so it is rejected before any call.
-      if (give.kind === 'service') place.effects(give.service);
+      if (give.kind === 'service') layer.effects(give.service);
       return {
-        process: defineProcess({ machine: fallbackMachine(full, place) }),
+        process: defineProcess({ machine: fallbackMachine(resolved, layer) }),
         families: {
-          ...(give.kind === 'cached' && timerFamily(place, 'age', give.maxAge)),
-          ...(give.kind === 'service' && timerFamily(place, 'limit', give.within)),
+          ...(give.kind === 'cached' && timerFamily(layer, 'age', give.maxAge)),
+          ...(give.kind === 'service' && timerFamily(layer, 'limit', give.within)),
         },
       };
     },

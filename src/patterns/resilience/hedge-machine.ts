@@ -94,8 +94,8 @@ type Args = Omit<PolicyArgs<HedgeContext>, 'event'> & {
 };
 
 /** The number of the copy that a response belongs to. */
-function copyNumberOf(call: Hedged, answer: ServiceResponse): number | undefined {
-  return call.out.find((copy) => isSameCall(copyOf(call, copy), answer));
+function copyNumberOf(call: Hedged, response: ServiceResponse): number | undefined {
+  return call.out.find((copy) => isSameCall(copyOf(call, copy), response));
 }
 
 function findCall({ context: { calls }, event }: Args): Hedged | undefined {
@@ -105,9 +105,9 @@ function findCall({ context: { calls }, event }: Args): Hedged | undefined {
 }
 
 /** The machine of the hedge policy. `place` gives its process name and the layer below. */
-export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
-  const { copies, after, replicas, on, calls: which, tells, budget } = options;
-  const family = place.family('delay');
+export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
+  const { copies, after, replicas, on, calls: hedgedCalls, tells, budget } = options;
+  const family = layer.family('delay');
   const percentile = 'percentile' in after ? after : undefined;
   /** The first copy goes to the service that was called, further copies to its replicas in turn. */
   const copy = (call: Hedged, number: number): PendingCall => {
@@ -117,11 +117,11 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
   };
   /** Idempotency keys are per service, so a call with an effect is not hedged to a replica. */
   const isSafe = (call: PendingCall): boolean => {
-    if (which === 'all') return true;
-    if (which !== 'idempotent') return which(call.service, call.input);
+    if (hedgedCalls === 'all') return true;
+    if (hedgedCalls !== 'idempotent') return hedgedCalls(call.service, call.input);
     return replicas.includes(call.service)
-      ? replicas.every((one) => place.effects(one) === 'none')
-      : place.effects(call.service) !== 'every';
+      ? replicas.every((one) => layer.effects(one) === 'none')
+      : layer.effects(call.service) !== 'every';
   };
   /** The other in-flight copies of the call that this response belongs to. */
   const others = (args: Args): readonly PendingCall[] => {
@@ -129,16 +129,16 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
     const respondingCopy = copyNumberOf(call, args.event as ServiceResponse);
     return call.out.filter((one) => one !== respondingCopy).map((number) => copy(call, number));
   };
-  const hasFurther = (args: Args): boolean => {
+  const hasCopiesLeft = (args: Args): boolean => {
     const call = findCall(args);
     return call !== undefined && call.isAlone !== true && call.copies < copies;
   };
   const isWithinBudget = (args: Args): boolean => {
     const { calls, bucket } = args.context;
     if (budget === undefined) return true;
-    const own = findCall(args);
-    const hedged = calls.filter((one) => one !== own && one.copies > 1).length;
-    return allowsRetry(budget, bucket, calls.length, hedged);
+    const current = findCall(args);
+    const hedgedCount = calls.filter((one) => one !== current && one.copies > 1).length;
+    return allowsRetry(budget, bucket, calls.length, hedgedCount);
   };
   return setup({
     types: {
@@ -156,7 +156,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
       /** Whether the error is not in `on`, so that the call fails without waiting for another copy. */
       isFatal: (args) =>
         findCall(args)?.isOver !== true && !includesError(on, (args.event as Failed).error),
-      mayReplace: (args) => hasFurther(args) && isWithinBudget(args),
+      mayReplace: (args) => hasCopiesLeft(args) && isWithinBudget(args),
       isOverBudget: (args) => !isWithinBudget(args),
       isLastOut: (args) => findCall(args)?.out.length === 1,
       isAnswered: ({ event }) => (event as Cancel).answered === true,
@@ -169,7 +169,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
           calls: withCall(context.calls, call),
           bucket: afterCall(budget, context.bucket),
         });
-        enqueue.emit(place.below(toCallMessage(copy(call, 1))));
+        enqueue.emit(layer.below(toCallMessage(copy(call, 1))));
       }),
       leaveAlone: assign({
         calls: ({ context, event }) => {
@@ -180,7 +180,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
       /** Starts the timer for the next copy, if one is allowed. */
       count: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event });
-        if (call === undefined || !hasFurther({ context, event })) return;
+        if (call === undefined || !hasCopiesLeft({ context, event })) return;
         const ms = percentile === undefined ? 0 : percentileOf(percentile, context.timesMs);
         if (ms !== undefined) enqueue.emit(start(family, String(call.place), { of: ms }));
       }),
@@ -194,7 +194,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
           bucket: afterRetry(budget, context.bucket),
         });
         enqueue.emit(mark('hedged', { key: call.key, copy: number }));
-        enqueue.emit(place.below(toCallMessage(copy(next, number))));
+        enqueue.emit(layer.below(toCallMessage(copy(next, number))));
       }),
       /** Removes a failed copy from the call's in-flight copies. The next copy may already have been sent. */
       dropCopy: assign({
@@ -219,12 +219,12 @@ export function hedgeMachine(options: ResolvedHedgeOptions, place: Place) {
       tellLosers: enqueueActions(({ context, event, enqueue }) => {
         if (!tells) return;
         for (const loser of others({ context, event }))
-          enqueue.emit(place.below(toCancelMessage(loser, false)));
+          enqueue.emit(layer.below(toCancelMessage(loser, false)));
       }),
       tellBelow: enqueueActions(({ context, event, enqueue }) => {
         const respondingCopy = event.type === 'cancel' && event.answered === true;
         for (const one of others({ context, event }))
-          enqueue.emit(place.below(toCancelMessage(one, respondingCopy)));
+          enqueue.emit(layer.below(toCancelMessage(one, respondingCopy)));
       }),
       passOn: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Hedged;

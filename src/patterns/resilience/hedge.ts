@@ -11,33 +11,37 @@ import { resolvePercentile } from './response-times.ts';
 import { variableTimerMachine } from './timers.ts';
 import { optionValidators } from './validation.ts';
 
-function resolveOptions(given: HedgeOptions): ResolvedHedgeOptions {
+function resolveOptions(options: HedgeOptions): ResolvedHedgeOptions {
   const check = optionValidators('hedge');
-  check.names(given, ['after', 'copies', 'replicas', 'calls', 'on', 'tells', 'budget']);
-  const full = {
+  check.names(options, ['after', 'copies', 'replicas', 'calls', 'on', 'tells', 'budget']);
+  const resolved = {
     copies: 2,
     replicas: [],
     calls: 'idempotent' as const,
     on: () => true,
     tells: true,
-    ...given,
+    ...options,
   };
-  check.whole('copies', full.copies, 1);
-  check.services('replicas', full.replicas);
-  if (typeof full.calls !== 'function' && full.calls !== 'idempotent' && full.calls !== 'all')
+  check.whole('copies', resolved.copies, 1);
+  check.services('replicas', resolved.replicas);
+  if (
+    typeof resolved.calls !== 'function' &&
+    resolved.calls !== 'idempotent' &&
+    resolved.calls !== 'all'
+  )
     check.bad(
       'calls',
-      full.calls,
+      resolved.calls,
       '"idempotent", "all", or a function from a service and an input to true or false',
     );
-  check.errors('on', full.on);
-  check.flag('tells', full.tells);
-  if (full.budget !== undefined) validateBudget('hedge', full.budget);
-  const { after } = full;
+  check.errors('on', resolved.on);
+  check.flag('tells', resolved.tells);
+  if (resolved.budget !== undefined) validateBudget('hedge', resolved.budget);
+  const { after } = resolved;
   if (typeof after === 'object' && after !== null && 'percentile' in after)
-    return { ...full, after: resolvePercentile('hedge', after) };
+    return { ...resolved, after: resolvePercentile('hedge', after) };
   check.law('after', after);
-  return { ...full, after };
+  return { ...resolved, after };
 }
 
 /**
@@ -48,26 +52,26 @@ function resolveOptions(given: HedgeOptions): ResolvedHedgeOptions {
  * Throws a {@link UserError} for an invalid option.
  */
 export function hedge(options: HedgeOptions): Policy {
-  const full = resolveOptions(options);
+  const resolved = resolveOptions(options);
   return {
     kind: 'hedge',
-    options: full,
-    parts(place) {
-      const { after, replicas } = full;
+    options: resolved,
+    parts(layer) {
+      const { after, replicas } = resolved;
       // This lookup throws for an unknown service, so it is rejected before any call.
-      for (const one of replicas) place.effects(one);
-      const machine = hedgeMachine(full, place);
+      for (const one of replicas) layer.effects(one);
+      const machine = hedgeMachine(resolved, layer);
       if (!('percentile' in after))
         return {
           process: defineProcess({ machine }),
-          families: timerFamily(place, 'delay', after),
+          families: timerFamily(layer, 'delay', after),
         };
       const delay = defineFamily({
         machine: variableTimerMachine,
         delays: { time: ({ context: { of } }) => constant(of) },
       });
       const process = defineProcess({ machine, clock: true }) as unknown as Process;
-      return { process, families: { [place.family('delay')]: delay } };
+      return { process, families: { [layer.family('delay')]: delay } };
     },
   };
 }

@@ -4,7 +4,7 @@
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { Finished, Received } from '../../model/machine/effects.ts';
 import { defineFamily, type Family } from '../../model/machine/process.ts';
-import { callAt, callsOfKey, type ListedCall, lowestFreePlace } from '../services/call-lists.ts';
+import { callAt, callsOfKey, type ListedCall, nextFreeSlot } from '../services/call-lists.ts';
 import type { Call, ServiceMessage } from '../services/messages.ts';
 import { isSameCall, type PendingCall, type Place, toPendingCall } from './policy.ts';
 import { timerMachine } from './timers.ts';
@@ -25,17 +25,17 @@ export interface Placed extends PendingCall {
 }
 
 /** The lowest free slot, so that slots are reused. It takes one pass, since many calls may be open. */
-export function lowestFreeSlot(taken: readonly number[]): number {
-  const isTaken: boolean[] = [];
-  for (const number of taken) isTaken[number] = true;
+export function lowestFreeSlot(usedSlots: readonly number[]): number {
+  const isUsed: boolean[] = [];
+  for (const number of usedSlots) isUsed[number] = true;
   let number = 1;
-  while (isTaken[number] === true) number++;
+  while (isUsed[number] === true) number++;
   return number;
 }
 
 /** Assigns the lowest free slot to a new call. */
 export function assignSlot(event: unknown, calls: readonly Placed[]): Placed {
-  return { ...toPendingCall(event as Received<Call>), place: lowestFreePlace(calls) };
+  return { ...toPendingCall(event as Received<Call>), place: nextFreeSlot(calls) };
 }
 
 /** The call that an event refers to: by its key and attempt, or by the slot whose timer has expired. */
@@ -62,10 +62,12 @@ export {
 
 /** Defines a process family of timers with this delay distribution; no family if there is no distribution. */
 export function timerFamily(
-  place: Place,
+  layer: Place,
   name: string,
-  law: Distribution | null | undefined,
+  distribution: Distribution | null | undefined,
 ): Readonly<Record<string, Family>> {
-  if (law === undefined || law === null) return {};
-  return { [place.family(name)]: defineFamily({ machine: timerMachine, delays: { time: law } }) };
+  if (distribution === undefined || distribution === null) return {};
+  return {
+    [layer.family(name)]: defineFamily({ machine: timerMachine, delays: { time: distribution } }),
+  };
 }

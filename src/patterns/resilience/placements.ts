@@ -137,7 +137,7 @@ export function epochAfter({ calls }: FailoverContext, name: string): number {
 }
 
 /** The call as it is sent to a target. */
-export function sentTo(
+export function withTarget(
   context: FailoverContext,
   call: Placement,
   target: string,
@@ -177,9 +177,9 @@ export function withResult(
 ): readonly Target[] {
   const call = findCall(args) as Placement;
   const target = targetNamed(args.context, call.tried.at(-1)) as Target;
-  const slow = window.kind === 'consecutive' ? undefined : window.slow?.afterMs;
+  const slowMs = window.kind === 'consecutive' ? undefined : window.slow?.afterMs;
   const { now = 0, type } = args.event;
-  const isSlow = slow !== undefined && now - (call.atMs ?? 0) >= slow;
+  const isSlow = slowMs !== undefined && now - (call.atMs ?? 0) >= slowMs;
   const result: Result = { failed: type === 'failed', slow: isSlow };
   return updateTarget(args.context, target.name, {
     window: recordResult(window, target.window, result, now),

@@ -57,7 +57,7 @@ export interface Policy {
   /** All options, with defaults. */
   readonly options: object;
   /** Builds the policy's process and the process families that it starts. */
-  parts(place: Place): Parts;
+  parts(layer: Place): Parts;
 }
 
 export interface Parts {
@@ -110,14 +110,17 @@ export function toCallMessage({ key, service, input, attempt }: PendingCall): Ca
   };
 }
 
-/** Builds the cancellation of a call. With `answered`, the caller still expects a response. */
-export function toCancelMessage({ key, service, attempt }: PendingCall, answered: boolean): Cancel {
+/** Builds the cancellation of a call. With `expectsResponse`, the caller still expects a response. */
+export function toCancelMessage(
+  { key, service, attempt }: PendingCall,
+  expectsResponse: boolean,
+): Cancel {
   return {
     type: 'cancel',
     key,
     service,
     ...attemptOf({ attempt }),
-    ...(answered ? { answered } : {}),
+    ...(expectsResponse ? { answered: expectsResponse } : {}),
   };
 }
 
@@ -132,11 +135,11 @@ export function toFailedMessage(call: PendingCall, error: Rejection | string): F
 }
 
 /** Converts a response from the layer below into the response to the original call. */
-export function responseOf(call: PendingCall, answer: Reply | Failed): Reply | Failed {
-  if (answer.type === 'failed') return toFailedMessage(call, answer.error);
-  const { key, output, degraded } = answer;
-  const marked = degraded === undefined ? {} : { degraded };
-  return { type: 'reply', key, output, ...marked, ...attemptOf(call) };
+export function responseOf(call: PendingCall, response: Reply | Failed): Reply | Failed {
+  if (response.type === 'failed') return toFailedMessage(call, response.error);
+  const { key, output, degraded } = response;
+  const degradedField = degraded === undefined ? {} : { degraded };
+  return { type: 'reply', key, output, ...degradedField, ...attemptOf(call) };
 }
 
 /** Whether two calls are the same: they have the same key and, if there are several attempts, the same attempt id. */

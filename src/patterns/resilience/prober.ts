@@ -29,10 +29,10 @@ interface Context {
   readonly turn: 1 | 2;
 }
 
-/** The machine that probes one target. `place` identifies the failover process that it reports to. */
-export function proberMachine(place: Place) {
-  const report = ({ target }: Context, isGood: boolean): Send<ProbeResult> =>
-    send(place.name, { type: 'PROBED', target, isGood });
+/** The machine that probes one target. `layer` identifies the failover process that it reports to. */
+export function proberMachine(layer: Place) {
+  const report = ({ target }: Context, isSuccess: boolean): Send<ProbeResult> =>
+    send(layer.name, { type: 'PROBED', target, isGood: isSuccess });
   return setup({
     types: {
       context: {} as Context,
@@ -45,7 +45,7 @@ export function proberMachine(place: Place) {
     },
     actions: {
       ask: emit(({ context: { target, turn } }) =>
-        place.direct({ type: 'probe', service: target, key: place.name, attempt: `${turn}` }),
+        layer.direct({ type: 'probe', service: target, key: layer.name, attempt: `${turn}` }),
       ),
       tellGood: emit(({ context }) => report(context, true)),
       tellBad: emit(({ context }) => report(context, false)),

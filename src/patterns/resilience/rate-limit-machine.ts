@@ -63,9 +63,9 @@ function findQueuedCall({ context, event }: Args): Placed | undefined {
 }
 
 /** The machine of the rate limit policy. `place` gives its process name and the layer below. */
-export function rateLimitMachine(options: ResolvedRateLimitOptions, place: Place) {
+export function rateLimitMachine(options: ResolvedRateLimitOptions, layer: Place) {
   const { tokens, capacity, queue, waitsAtMost } = options;
-  const family = place.family('wait');
+  const family = layer.family('wait');
   return setup({
     types: {
       context: {} as RateLimitContext,
@@ -89,7 +89,7 @@ export function rateLimitMachine(options: ResolvedRateLimitOptions, place: Place
       letThrough: enqueueActions(({ context, event, enqueue }) => {
         const call = toPendingCall(event as Received<Call>);
         enqueue.assign({ tokens: context.tokens - 1, out: withCall(context.out, call) });
-        enqueue.emit(place.below(toCallMessage(call)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       wait: enqueueActions(({ context, event, enqueue }) => {
         const call = assignSlot(event, context.waiting);
@@ -104,15 +104,15 @@ export function rateLimitMachine(options: ResolvedRateLimitOptions, place: Place
       refill: enqueueActions(({ context, enqueue }) => {
         const refilled = context.tokens + tokens;
         const next = context.waiting.slice(0, refilled);
-        const through = next.map(({ place: _, ...call }): PendingCall => call);
+        const admitted = next.map(({ place: _, ...call }): PendingCall => call);
         enqueue.assign({
           tokens: Math.min(capacity, refilled - next.length),
           waiting: next.reduce<readonly Placed[]>(without, context.waiting),
-          out: through.reduce<readonly PendingCall[]>(withCall, context.out),
+          out: admitted.reduce<readonly PendingCall[]>(withCall, context.out),
         });
-        for (const { place: counted } of next)
-          if (waitsAtMost !== undefined) enqueue.emit(stop(family, String(counted)));
-        for (const call of through) enqueue.emit(place.below(toCallMessage(call)));
+        for (const { place: slot } of next)
+          if (waitsAtMost !== undefined) enqueue.emit(stop(family, String(slot)));
+        for (const call of admitted) enqueue.emit(layer.below(toCallMessage(call)));
       }),
       passOn: emit((args) => {
         const call = findOpenCall(args) as PendingCall;
@@ -133,7 +133,7 @@ export function rateLimitMachine(options: ResolvedRateLimitOptions, place: Place
           enqueue.emit(stop(family, String(call.place)));
       }),
       tellBelow: emit((args) =>
-        place.below(
+        layer.below(
           toCancelMessage(
             findOpenCall(args) as PendingCall,
             (args.event as Cancel).answered === true,

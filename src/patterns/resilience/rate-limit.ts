@@ -18,29 +18,29 @@ import { optionValidators } from './validation.ts';
 export function rateLimit(options: RateLimitOptions): Policy {
   const check = optionValidators('rateLimit');
   check.names(options, ['every', 'tokens', 'capacity', 'queue', 'waitsAtMost']);
-  const full: ResolvedRateLimitOptions = {
+  const resolved: ResolvedRateLimitOptions = {
     tokens: 1,
     capacity: options.tokens ?? 1,
     queue: 0,
     ...options,
   };
-  check.law('every', full.every);
-  if (full.every.kind === 'constant' && full.every.ms === 0)
-    check.bad('every', describeDistribution(full.every), 'longer than 0 ms');
-  check.whole('tokens', full.tokens, 1);
-  check.whole('capacity', full.capacity, 1);
-  check.bound('queue', full.queue, 0);
-  const { waitsAtMost } = full;
+  check.law('every', resolved.every);
+  if (resolved.every.kind === 'constant' && resolved.every.ms === 0)
+    check.bad('every', describeDistribution(resolved.every), 'longer than 0 ms');
+  check.whole('tokens', resolved.tokens, 1);
+  check.whole('capacity', resolved.capacity, 1);
+  check.bound('queue', resolved.queue, 0);
+  const { waitsAtMost } = resolved;
   if (waitsAtMost !== undefined) check.law('waitsAtMost', waitsAtMost);
   return {
     kind: 'rate-limit',
-    options: full,
-    parts: (place) => ({
+    options: resolved,
+    parts: (layer) => ({
       process: defineProcess({
-        machine: rateLimitMachine(full, place),
-        delays: { refill: full.every },
+        machine: rateLimitMachine(resolved, layer),
+        delays: { refill: resolved.every },
       }) as unknown as Process,
-      families: timerFamily(place, 'wait', waitsAtMost),
+      families: timerFamily(layer, 'wait', waitsAtMost),
     }),
   };
 }

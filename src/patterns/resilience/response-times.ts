@@ -11,17 +11,19 @@ export interface Percentile {
   readonly minimum?: number;
 }
 
-export function resolvePercentile(policy: string, given: Percentile): Required<Percentile> {
+export function resolvePercentile(policy: string, options: Percentile): Required<Percentile> {
   const check = optionValidators(policy);
-  check.names(given, ['percentile', 'size', 'minimum'], 'after.');
-  const full = { size: 100, minimum: Math.min(20, given.size ?? 100), ...given };
-  if (!(typeof full.percentile === 'number' && full.percentile > 0 && full.percentile < 1))
-    check.bad('after.percentile', full.percentile, 'a number between 0 and 1, such as 0.95');
-  check.whole('after.size', full.size, 1);
-  check.whole('after.minimum', full.minimum, 1);
-  if (full.minimum > full.size)
-    check.bad('after.minimum', full.minimum, `no more than the size, ${full.size}`);
-  return full;
+  check.names(options, ['percentile', 'size', 'minimum'], 'after.');
+  const resolved = { size: 100, minimum: Math.min(20, options.size ?? 100), ...options };
+  if (
+    !(typeof resolved.percentile === 'number' && resolved.percentile > 0 && resolved.percentile < 1)
+  )
+    check.bad('after.percentile', resolved.percentile, 'a number between 0 and 1, such as 0.95');
+  check.whole('after.size', resolved.size, 1);
+  check.whole('after.minimum', resolved.minimum, 1);
+  if (resolved.minimum > resolved.size)
+    check.bad('after.minimum', resolved.minimum, `no more than the size, ${resolved.size}`);
+  return resolved;
 }
 
 export function recordTime(

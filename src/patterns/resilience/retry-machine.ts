@@ -113,9 +113,9 @@ function findCall({ context: { calls }, event }: Args): Retried | undefined {
 }
 
 /** The machine of the retry policy. `place` gives its process name and the layer below. */
-export function retryMachine(options: ResolvedRetryOptions, place: Place) {
+export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
   const { attempts, on, onRejection, budget, totalTime } = options;
-  const families = { backoff: place.family('backoff'), total: place.family('total') };
+  const families = { backoff: layer.family('backoff'), total: layer.family('total') };
   const name = (call: Retried): string => String(call.place);
   const error = ({ event }: Args): string => (event as Failed).error;
   return setup({
@@ -130,18 +130,19 @@ export function retryMachine(options: ResolvedRetryOptions, place: Place) {
       /** Whether the response or timer belongs to no call in progress. Such an event is ignored. */
       isUnknown: (args) => findCall(args) === undefined,
       isNotRetryable: (args) => {
-        const why = error(args);
-        if (nonRetryableErrors.includes(why) || (isRejection(why) && !onRejection)) return true;
-        return !includesError(on, why);
+        const errorName = error(args);
+        if (nonRetryableErrors.includes(errorName) || (isRejection(errorName) && !onRejection))
+          return true;
+        return !includesError(on, errorName);
       },
       isSpent: (args) => attempts !== null && (findCall(args)?.attempts ?? 0) >= attempts,
       isOver: (args) => findCall(args)?.isOver === true,
       isOverBudget: (args) => {
         const { calls, bucket } = args.context;
         if (budget === undefined) return false;
-        const own = findCall(args);
-        const retried = calls.filter((one) => one !== own && !isFirst(one)).length;
-        return !allowsRetry(budget, bucket, calls.length, retried);
+        const current = findCall(args);
+        const retryCount = calls.filter((one) => one !== current && !isFirst(one)).length;
+        return !allowsRetry(budget, bucket, calls.length, retryCount);
       },
       isWaiting: (args) => findCall(args)?.waitsAfter !== undefined,
       isAnswered: ({ event }) => (event as Cancel).answered === true,
@@ -157,7 +158,7 @@ export function retryMachine(options: ResolvedRetryOptions, place: Place) {
           bucket: afterCall(budget, context.bucket),
         });
         if (totalTime !== undefined) enqueue.emit(start(families.total, name(call), {}));
-        enqueue.emit(place.below(toCallMessage(downstreamCall(call))));
+        enqueue.emit(layer.below(toCallMessage(downstreamCall(call))));
       }),
       /** Forwards the response to the caller, and removes the call. */
       passOn: enqueueActions(({ context, event, enqueue }) => {
@@ -183,11 +184,15 @@ export function retryMachine(options: ResolvedRetryOptions, place: Place) {
         const call = findCall({ context, event });
         if (call === undefined) return;
         const { waitsAfter: _, ...rest } = call;
-        const drawn = (event as Finished).output as Drawn | null;
-        const next = { ...rest, attempts: call.attempts + 1, ...(drawn && { drawn }) };
+        const chosenDelay = (event as Finished).output as Drawn | null;
+        const next = {
+          ...rest,
+          attempts: call.attempts + 1,
+          ...(chosenDelay && { drawn: chosenDelay }),
+        };
         enqueue.assign({ calls: replaced(context.calls, call, next) });
         enqueue.emit(mark('retried', { call: call.key, attempt: next.attempts }));
-        enqueue.emit(place.below(toCallMessage(downstreamCall(next))));
+        enqueue.emit(layer.below(toCallMessage(downstreamCall(next))));
       }),
       /** Fails the call with its last error, because the total time limit expired during a backoff. */
       giveUp: enqueueActions(({ context, event, enqueue }) => {
@@ -206,7 +211,7 @@ export function retryMachine(options: ResolvedRetryOptions, place: Place) {
       tellBelow: emit(({ context, event }) => {
         const call = findCall({ context, event });
         const { answered } = event as Cancel;
-        return place.below(toCancelMessage(downstreamCall(call as Retried), answered === true));
+        return layer.below(toCancelMessage(downstreamCall(call as Retried), answered === true));
       }),
       /** Removes a cancelled call and stops its timers. */
       forget: enqueueActions(({ context, event, enqueue }) => {

@@ -11,25 +11,25 @@ import { retryMachine } from './retry-machine.ts';
 import { backoffMachine } from './timers.ts';
 import { optionValidators } from './validation.ts';
 
-function resolveOptions(given: RetryOptions): ResolvedRetryOptions {
+function resolveOptions(options: RetryOptions): ResolvedRetryOptions {
   const check = optionValidators('retry');
   const names = ['attempts', 'totalTime', 'on', 'onRejection', 'backoff', 'levels', 'budget'];
-  check.names(given, names);
-  const full: ResolvedRetryOptions = {
+  check.names(options, names);
+  const resolved: ResolvedRetryOptions = {
     attempts: 3,
     on: () => true,
     onRejection: false,
     levels: 16,
-    ...given,
-    backoff: resolveBackoff(given.backoff ?? { kind: 'exponential', ms: 100, jitter: 'full' }),
+    ...options,
+    backoff: resolveBackoff(options.backoff ?? { kind: 'exponential', ms: 100, jitter: 'full' }),
   };
-  check.bound('attempts', full.attempts, 1);
-  if (full.totalTime !== undefined) check.law('totalTime', full.totalTime);
-  check.errors('on', full.on);
-  check.flag('onRejection', full.onRejection);
-  check.whole('levels', full.levels, 1);
-  if (full.budget !== undefined) validateBudget('retry', full.budget);
-  return full;
+  check.bound('attempts', resolved.attempts, 1);
+  if (resolved.totalTime !== undefined) check.law('totalTime', resolved.totalTime);
+  check.errors('on', resolved.on);
+  check.flag('onRejection', resolved.onRejection);
+  check.whole('levels', resolved.levels, 1);
+  if (resolved.budget !== undefined) validateBudget('retry', resolved.budget);
+  return resolved;
 }
 
 /**
@@ -40,12 +40,12 @@ function resolveOptions(given: RetryOptions): ResolvedRetryOptions {
  * Throws a {@link UserError} for an invalid option.
  */
 export function retry(options: RetryOptions = {}): Policy {
-  const full = resolveOptions(options);
+  const resolved = resolveOptions(options);
   return {
     kind: 'retry',
-    options: full,
-    parts(place) {
-      const { backoff, levels, totalTime } = full;
+    options: resolved,
+    parts(layer) {
+      const { backoff, levels, totalTime } = resolved;
       const isChoice = usesChoice(backoff);
       const waits = defineFamily({
         machine: backoffMachine((n, level, previous) => {
@@ -61,10 +61,10 @@ export function retry(options: RetryOptions = {}): Policy {
         }),
       });
       return {
-        process: defineProcess({ machine: retryMachine(full, place) }),
+        process: defineProcess({ machine: retryMachine(resolved, layer) }),
         families: {
-          [place.family('backoff')]: waits,
-          ...timerFamily(place, 'total', totalTime),
+          [layer.family('backoff')]: waits,
+          ...timerFamily(layer, 'total', totalTime),
         },
       };
     },

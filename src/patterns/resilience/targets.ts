@@ -42,17 +42,17 @@ export interface Outlier {
   readonly minimum?: number;
 }
 
-export function resolveOutlier(given: Outlier): Required<Outlier> {
+export function resolveOutlier(options: Outlier): Required<Outlier> {
   const check = optionValidators('failover');
-  check.names(given, ['factor', 'targets', 'size', 'minimum'], 'outlier.');
-  const full = { factor: 1.9, targets: 5, size: 100, minimum: given.size ?? 100, ...given };
-  check.number('outlier.factor', full.factor, 0, Number.MAX_VALUE);
-  check.whole('outlier.targets', full.targets, 2);
-  check.whole('outlier.size', full.size, 1);
-  check.whole('outlier.minimum', full.minimum, 1);
-  if (full.minimum > full.size)
-    check.bad('outlier.minimum', full.minimum, `no more than the size, ${full.size}`);
-  return full;
+  check.names(options, ['factor', 'targets', 'size', 'minimum'], 'outlier.');
+  const resolved = { factor: 1.9, targets: 5, size: 100, minimum: options.size ?? 100, ...options };
+  check.number('outlier.factor', resolved.factor, 0, Number.MAX_VALUE);
+  check.whole('outlier.targets', resolved.targets, 2);
+  check.whole('outlier.size', resolved.size, 1);
+  check.whole('outlier.minimum', resolved.minimum, 1);
+  if (resolved.minimum > resolved.size)
+    check.bad('outlier.minimum', resolved.minimum, `no more than the size, ${resolved.size}`);
+  return resolved;
 }
 
 export function freshTarget(name: string): Target {
@@ -73,9 +73,9 @@ export function isHealthy({ isEjected, isDown }: Target): boolean {
 }
 
 /** Whether too few targets are healthy (Envoy's panic threshold). */
-export function isPanic(targets: readonly Target[], below: number): boolean {
-  const healthy = targets.filter(isHealthy).length;
-  return healthy === 0 || healthy / targets.length < below;
+export function isPanic(targets: readonly Target[], threshold: number): boolean {
+  const healthyCount = targets.filter(isHealthy).length;
+  return healthyCount === 0 || healthyCount / targets.length < threshold;
 }
 
 /** Chooses the target of the next call. `last` is the target of the previous call. */
@@ -89,31 +89,32 @@ export function chooseTarget(
   if (choice === 'priority' || last === null) return candidates[0]?.name;
   if (choice === 'sticky' && isCandidate(last)) return last;
   const from = all.findIndex(({ name }) => name === last);
-  const inTurn = [...all.slice(from + 1), ...all.slice(0, from + 1)];
-  return inTurn.find(({ name }) => isCandidate(name))?.name;
+  const rotated = [...all.slice(from + 1), ...all.slice(0, from + 1)];
+  return rotated.find(({ name }) => isCandidate(name))?.name;
 }
 
 /** Whether another target may be ejected. The first ejection is always allowed; further ones only up to `maxShare`. */
 export function mayEject(targets: readonly Target[], maxShare: number): boolean {
-  const ejected = targets.filter(({ isEjected }) => isEjected).length;
-  return ejected === 0 || (ejected + 1) / targets.length <= maxShare;
+  const ejectedCount = targets.filter(({ isEjected }) => isEjected).length;
+  return ejectedCount === 0 || (ejectedCount + 1) / targets.length <= maxShare;
 }
 
 /** Whether the target's success rate is an outlier among the targets with enough results. */
 export function isOutlier(
-  { factor, targets: least, minimum }: Required<Outlier>,
+  { factor, targets: minTargets, minimum }: Required<Outlier>,
   targets: readonly Target[],
   name: string,
 ): boolean {
-  const known = targets
+  const successRates = targets
     .filter(({ isEjected, recent }) => !isEjected && recent.length >= minimum)
     .map((one) => ({
       name: one.name,
       share: one.recent.filter(({ failed }) => failed === 0).length / one.recent.length,
     }));
-  const own = known.find((one) => one.name === name)?.share;
-  if (own === undefined || known.length < least) return false;
-  const mean = known.reduce((sum, { share }) => sum + share, 0) / known.length;
-  const variance = known.reduce((sum, { share }) => sum + (share - mean) ** 2, 0) / known.length;
-  return own < mean - factor * Math.sqrt(variance);
+  const successRate = successRates.find((one) => one.name === name)?.share;
+  if (successRate === undefined || successRates.length < minTargets) return false;
+  const mean = successRates.reduce((sum, { share }) => sum + share, 0) / successRates.length;
+  const variance =
+    successRates.reduce((sum, { share }) => sum + (share - mean) ** 2, 0) / successRates.length;
+  return successRate < mean - factor * Math.sqrt(variance);
 }

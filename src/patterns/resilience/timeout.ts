@@ -54,8 +54,8 @@ function findCall({ context, event }: PolicyArgs<TimeoutContext>): Limited | und
   return findHeldCall(context.calls, event);
 }
 
-function timeoutMachine({ mode, tells }: Required<TimeoutOptions>, place: Place) {
-  const family = place.family('limit');
+function timeoutMachine({ mode, tells }: Required<TimeoutOptions>, layer: Place) {
+  const family = layer.family('limit');
   return setup({
     types: {
       context: {} as TimeoutContext,
@@ -75,16 +75,17 @@ function timeoutMachine({ mode, tells }: Required<TimeoutOptions>, place: Place)
         const call = assignSlot(event, context.calls);
         enqueue.assign({ calls: withCall(context.calls, call) });
         enqueue.emit(start(family, String(call.place), {}));
-        enqueue.emit(place.below(toCallMessage(call)));
+        enqueue.emit(layer.below(toCallMessage(call)));
       }),
       passOn: emit(({ context, event }) => {
         const call = findCall({ context, event }) as Limited;
-        const answer = event as Received<Reply> | Received<Failed>;
+        const response = event as Received<Reply> | Received<Failed>;
         // A call that was cancelled by the timeout fails with `timeout`. A response that arrives anyway is passed on.
-        const obeyed = call.isLate && answer.type === 'failed' && answer.error === 'cancelled';
+        const isCancelConfirmed =
+          call.isLate && response.type === 'failed' && response.error === 'cancelled';
         return send(
           call.from,
-          obeyed ? toFailedMessage(call, 'timeout') : responseOf(call, answer),
+          isCancelConfirmed ? toFailedMessage(call, 'timeout') : responseOf(call, response),
         );
       }),
       failLate: emit(({ context, event }) => {
@@ -92,11 +93,13 @@ function timeoutMachine({ mode, tells }: Required<TimeoutOptions>, place: Place)
         return send(call.from, toFailedMessage(call, 'timeout'));
       }),
       askToStop: emit(({ context, event }) =>
-        place.below(toCancelMessage(findCall({ context, event }) as Limited, true)),
+        layer.below(toCancelMessage(findCall({ context, event }) as Limited, true)),
       ),
       tellBelow: emit(({ context, event }) => {
-        const answered = event.type === 'cancel' && event.answered === true;
-        return place.below(toCancelMessage(findCall({ context, event }) as Limited, answered));
+        const expectsResponse = event.type === 'cancel' && event.answered === true;
+        return layer.below(
+          toCancelMessage(findCall({ context, event }) as Limited, expectsResponse),
+        );
       }),
       noteLate: assign({
         calls: (args) => {
@@ -149,16 +152,16 @@ function timeoutMachine({ mode, tells }: Required<TimeoutOptions>, place: Place)
 export function timeout(options: TimeoutOptions): Policy {
   const check = optionValidators('timeout');
   check.names(options, ['after', 'mode', 'tells']);
-  const full = { mode: 'abandon', tells: true, ...options } as const;
-  check.law('after', full.after);
-  check.oneOf('mode', full.mode, ['abandon', 'cooperate']);
-  check.flag('tells', full.tells);
+  const resolved = { mode: 'abandon', tells: true, ...options } as const;
+  check.law('after', resolved.after);
+  check.oneOf('mode', resolved.mode, ['abandon', 'cooperate']);
+  check.flag('tells', resolved.tells);
   return {
     kind: 'timeout',
-    options: full,
-    parts: (place) => ({
-      process: defineProcess({ machine: timeoutMachine(full, place) }),
-      families: timerFamily(place, 'limit', full.after),
+    options: resolved,
+    parts: (layer) => ({
+      process: defineProcess({ machine: timeoutMachine(resolved, layer) }),
+      families: timerFamily(layer, 'limit', resolved.after),
     }),
   };
 }

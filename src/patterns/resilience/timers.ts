@@ -30,7 +30,7 @@ interface WaitInput {
 export type DelayFunction = (n: number, level: number, previous: Drawn | undefined) => Drawn;
 
 /** The backoff before a retry. If its jitter is a choice, the choice is made first and takes no time. */
-export function backoffMachine(drawn: DelayFunction, isDrawn: boolean) {
+export function backoffMachine(delayOf: DelayFunction, isChoice: boolean) {
   return setup({
     types: {
       context: {} as WaitInput & { readonly drawn?: Drawn },
@@ -38,10 +38,10 @@ export function backoffMachine(drawn: DelayFunction, isDrawn: boolean) {
       events: {} as { readonly type: 'DRAW'; readonly level: number },
       output: {} as Drawn | null,
     },
-    guards: { isCertain: () => !isDrawn },
+    guards: { isCertain: () => !isChoice },
     actions: {
       draw: assign({
-        drawn: ({ context: { n, previous }, event: { level } }) => drawn(n, level, previous),
+        drawn: ({ context: { n, previous }, event: { level } }) => delayOf(n, level, previous),
       }),
     },
     delays: { backoff: 0 },

@@ -49,38 +49,38 @@ export interface Slice {
   readonly slow: number;
 }
 
-export function resolveWindow(given: Window, policy = 'circuitBreaker'): Window {
+export function resolveWindow(options: Window, policy = 'circuitBreaker'): Window {
   const check = optionValidators(policy);
-  if (typeof given !== 'object' || given === null) check.bad('window', given, 'an object');
-  check.oneOf('window.kind', given.kind, ['consecutive', 'count', 'time']);
-  if (given.kind === 'consecutive') {
-    check.names(given, ['kind', 'failures'], 'window.');
-    check.whole('window.failures', given.failures, 1);
-    return given;
+  if (typeof options !== 'object' || options === null) check.bad('window', options, 'an object');
+  check.oneOf('window.kind', options.kind, ['consecutive', 'count', 'time']);
+  if (options.kind === 'consecutive') {
+    check.names(options, ['kind', 'failures'], 'window.');
+    check.whole('window.failures', options.failures, 1);
+    return options;
   }
-  const { slow } = given;
+  const { slow } = options;
   if (slow !== undefined) {
     check.names(slow, ['afterMs', 'ratio'], 'window.slow.');
     check.duration('window.slow.afterMs', slow.afterMs);
     check.ratio('window.slow.ratio', slow.ratio);
   }
-  check.ratio('window.ratio', given.ratio);
-  if (given.kind === 'count') {
-    check.names(given, ['kind', 'size', 'minimum', 'ratio', 'slow'], 'window.');
-    check.whole('window.size', given.size, 1);
-    const full = { minimum: given.size, ...given };
-    check.whole('window.minimum', full.minimum, 1);
-    if (full.minimum > full.size)
-      check.bad('window.minimum', full.minimum, `no more than the size, ${full.size}`);
-    return full;
+  check.ratio('window.ratio', options.ratio);
+  if (options.kind === 'count') {
+    check.names(options, ['kind', 'size', 'minimum', 'ratio', 'slow'], 'window.');
+    check.whole('window.size', options.size, 1);
+    const resolved = { minimum: options.size, ...options };
+    check.whole('window.minimum', resolved.minimum, 1);
+    if (resolved.minimum > resolved.size)
+      check.bad('window.minimum', resolved.minimum, `no more than the size, ${resolved.size}`);
+    return resolved;
   }
-  check.names(given, ['kind', 'ms', 'slices', 'minimum', 'ratio', 'slow'], 'window.');
-  const full = { slices: 10, minimum: 1, ...given };
-  check.duration('window.ms', full.ms);
-  if (full.ms === 0) check.bad('window.ms', full.ms, 'more than 0');
-  check.whole('window.slices', full.slices, 1);
-  check.whole('window.minimum', full.minimum, 1);
-  return full;
+  check.names(options, ['kind', 'ms', 'slices', 'minimum', 'ratio', 'slow'], 'window.');
+  const resolved = { slices: 10, minimum: 1, ...options };
+  check.duration('window.ms', resolved.ms);
+  if (resolved.ms === 0) check.bad('window.ms', resolved.ms, 'more than 0');
+  check.whole('window.slices', resolved.slices, 1);
+  check.whole('window.minimum', resolved.minimum, 1);
+  return resolved;
 }
 
 /** Whether a policy with this window reads the clock of its node. */
@@ -124,18 +124,18 @@ function sumSlices(slices: readonly Slice[]): Slice {
   return { total, failed, slow };
 }
 
-/** Whether the results reach the threshold. With `above`, the ratio must exceed it. */
+/** Whether the results reach the threshold. With `isStrict`, the ratio must exceed it. */
 export function exceedsThreshold(
   window: Window,
   slices: readonly Slice[],
-  above: boolean,
+  isStrict: boolean,
 ): boolean {
   const { total, failed, slow } = sumSlices(slices);
   if (window.kind === 'consecutive') return failed >= window.failures;
   if (total === 0 || total < (window.minimum ?? 1)) return false;
   // Compare ratios by division: a quotient of counts equals the user's decimal, such as 0.1, while a product may be
   // rounded differently.
-  const exceeds = (share: number, limit: number) => (above ? share > limit : share >= limit);
+  const exceeds = (share: number, limit: number) => (isStrict ? share > limit : share >= limit);
   return (
     exceeds(failed / total, window.ratio) ||
     (window.slow !== undefined && exceeds(slow / total, window.slow.ratio))

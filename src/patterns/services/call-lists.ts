@@ -14,7 +14,7 @@ export interface ListedCall {
 
 class CallIndex<T extends ListedCall> {
   readonly #byKey = new Map<string, readonly T[]>();
-  readonly #byPlace = new Map<number, T>();
+  readonly #bySlot = new Map<number, T>();
   /** The highest slot ever used, and the lower slots that are free again, in ascending order. */
   #highest = 0;
   readonly #free: number[] = [];
@@ -23,12 +23,12 @@ class CallIndex<T extends ListedCall> {
     for (const call of calls) this.add(call);
   }
 
-  ofKey(key: string): readonly T[] {
+  withKey(key: string): readonly T[] {
     return this.#byKey.get(key) ?? [];
   }
 
-  at(place: number): T | undefined {
-    return this.#byPlace.get(place);
+  at(slot: number): T | undefined {
+    return this.#bySlot.get(slot);
   }
 
   get lowestFree(): number {
@@ -36,24 +36,24 @@ class CallIndex<T extends ListedCall> {
   }
 
   add(call: T): void {
-    this.#byKey.set(call.key, [...this.ofKey(call.key), call]);
+    this.#byKey.set(call.key, [...this.withKey(call.key), call]);
     if (call.place === undefined) return;
-    const place = Number(call.place);
-    this.#byPlace.set(place, call);
-    for (; this.#highest < place; this.#highest++)
-      if (this.#highest + 1 < place) this.#free.push(this.#highest + 1);
-    const free = lowerBound(this.#free, place);
-    if (this.#free[free] === place) this.#free.splice(free, 1);
+    const slot = Number(call.place);
+    this.#bySlot.set(slot, call);
+    for (; this.#highest < slot; this.#highest++)
+      if (this.#highest + 1 < slot) this.#free.push(this.#highest + 1);
+    const freeIndex = lowerBound(this.#free, slot);
+    if (this.#free[freeIndex] === slot) this.#free.splice(freeIndex, 1);
   }
 
   remove(call: T): void {
-    const others = this.ofKey(call.key).filter((one) => one !== call);
+    const others = this.withKey(call.key).filter((one) => one !== call);
     if (others.length > 0) this.#byKey.set(call.key, others);
     else this.#byKey.delete(call.key);
     if (call.place === undefined) return;
-    const place = Number(call.place);
-    this.#byPlace.delete(place);
-    this.#free.splice(lowerBound(this.#free, place), 0, place);
+    const slot = Number(call.place);
+    this.#bySlot.delete(slot);
+    this.#free.splice(lowerBound(this.#free, slot), 0, slot);
   }
 
   replace(call: T, replacement: T): void {
@@ -62,9 +62,9 @@ class CallIndex<T extends ListedCall> {
       this.add(replacement);
       return;
     }
-    const same = this.ofKey(call.key).map((one) => (one === call ? replacement : one));
+    const same = this.withKey(call.key).map((one) => (one === call ? replacement : one));
     this.#byKey.set(call.key, same);
-    if (replacement.place !== undefined) this.#byPlace.set(Number(replacement.place), replacement);
+    if (replacement.place !== undefined) this.#bySlot.set(Number(replacement.place), replacement);
   }
 }
 
@@ -104,26 +104,26 @@ function transferIndex<T extends ListedCall>(
 /** The calls of that key, in the order of the list. */
 export function callsOfKey<T extends ListedCall>(calls: readonly T[], key: string): readonly T[] {
   if (calls.length <= maxScanned) return calls.filter((call) => call.key === key);
-  return indexOf(calls).ofKey(key);
+  return indexOf(calls).withKey(key);
 }
 
 /** The call in this slot. */
 export function callAt<T extends ListedCall>(
   calls: readonly T[],
-  place: number | string,
+  slot: number | string,
 ): T | undefined {
-  const position = Number(place);
+  const position = Number(slot);
   if (calls.length <= maxScanned) return calls.findLast((call) => Number(call.place) === position);
   return indexOf(calls).at(position);
 }
 
 /** The lowest free slot, counted from 1, so that slots are reused. */
-export function lowestFreePlace(calls: readonly ListedCall[]): number {
+export function nextFreeSlot(calls: readonly ListedCall[]): number {
   if (calls.length > maxScanned) return indexOf(calls).lowestFree;
   // Bit n is set if place n is taken. One of the first `maxScanned + 1` places is free.
-  let taken = 1;
-  for (const { place } of calls) if (Number(place) <= maxScanned) taken |= 1 << Number(place);
-  return 31 - Math.clz32(~taken & (taken + 1));
+  let usedMask = 1;
+  for (const { place } of calls) if (Number(place) <= maxScanned) usedMask |= 1 << Number(place);
+  return 31 - Math.clz32(~usedMask & (usedMask + 1));
 }
 
 /** The list with one more call at its end. */
@@ -134,11 +134,11 @@ export function withCall<T extends ListedCall>(calls: readonly T[], call: T): re
 /** The list without one of its calls. */
 export function withoutCall<T extends ListedCall>(
   calls: readonly T[],
-  gone: T | undefined,
+  removed: T | undefined,
 ): readonly T[] {
-  const position = gone === undefined ? -1 : calls.indexOf(gone);
-  if (gone === undefined || position < 0) return calls;
-  return transferIndex(calls, calls.toSpliced(position, 1), (index) => index.remove(gone));
+  const position = removed === undefined ? -1 : calls.indexOf(removed);
+  if (removed === undefined || position < 0) return calls;
+  return transferIndex(calls, calls.toSpliced(position, 1), (index) => index.remove(removed));
 }
 
 /** The list with one of its calls replaced. */

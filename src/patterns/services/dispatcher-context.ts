@@ -37,7 +37,7 @@ export type DispatcherEvent =
 export type DispatcherEffect = Effect<ServiceMessage, EffectRecord>;
 
 /** Finds the call whose worker or timer has finished. The event's key is the call's slot. */
-export function callAtPlace(calls: readonly Held[], event: unknown): Held {
+export function callAtSlot(calls: readonly Held[], event: unknown): Held {
   const held = callAt(calls, (event as Finished).key);
   if (held === undefined)
     throw new Error(`invariant broken: there is no call at place ${(event as Finished).key}`);

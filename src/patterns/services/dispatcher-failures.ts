@@ -1,6 +1,6 @@
 import { type Received, send, start } from '../../model/machine/effects.ts';
 import type { DispatcherContext, DispatcherEffect } from './dispatcher-context.ts';
-import { attemptKey, type FailureJob, takesFailureAsFinal } from './failure-log.ts';
+import { attemptKey, type FailureJob, treatsFailureAsFinal } from './failure-log.ts';
 import type { Caller } from './held.ts';
 import { type Attempt, attemptOf, type Call, type Failed, type Failure } from './messages.ts';
 import { hasTransientFailures, type ResolvedOptions } from './options.ts';
@@ -21,7 +21,7 @@ export function failureHelpers(options: ResolvedOptions) {
   };
   const mayFailTransiently = hasTransientFailures(options);
   const isFinal = (call: Received<Call>): boolean =>
-    mayFailTransiently && takesFailureAsFinal(call);
+    mayFailTransiently && treatsFailureAsFinal(call);
   const senderOf = (call: Received<Call>): Caller => {
     return { from: call.from, ...attemptOf(call), ...(isFinal(call) && { final: true }) };
   };

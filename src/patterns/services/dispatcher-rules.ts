@@ -12,16 +12,10 @@ import {
   stop,
   write,
 } from '../../model/machine/effects.ts';
-import {
-  callsOfKey,
-  lowestFreePlace,
-  withCall,
-  withCallReplaced,
-  withoutCall,
-} from './call-lists.ts';
+import { callsOfKey, nextFreeSlot, withCall, withCallReplaced, withoutCall } from './call-lists.ts';
 import {
   attemptNumberOf,
-  callAtPlace,
+  callAtSlot,
   type DispatcherContext,
   type DispatcherEffect,
   type DispatcherEvent,
@@ -59,9 +53,9 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
   const toHeld = (call: Received<Call>): Omit<Held, 'place'> => {
     return { key: call.key, input: call.input, ...senderOf(call) };
   };
-  const scripted = (context: DispatcherContext, event: unknown): Scripted | undefined => {
-    const turn = attemptNumberOf(context, callAtPlace(context.working, event));
-    return script?.[Math.min(turn, script.length) - 1];
+  const scriptedOutcome = (context: DispatcherContext, event: unknown): Scripted | undefined => {
+    const attemptNumber = attemptNumberOf(context, callAtSlot(context.working, event));
+    return script?.[Math.min(attemptNumber, script.length) - 1];
   };
   return setup({
     types: {
@@ -101,10 +95,10 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       isWaitOver: ({ event }) => (event as Finished).family === 'wait',
       isIntervalOver: ({ event }) => (event as Finished).family === 'interval',
       isRefused: ({ context, event }) =>
-        refuses(callAtPlace(context.working, event).input) !== undefined,
+        refuses(callAtSlot(context.working, event).input) !== undefined,
       hasFailed: ({ context, event }) =>
-        (event as Finished).output === 'failed' || scripted(context, event) === 'fail',
-      isSilent: ({ context, event }) => scripted(context, event) === 'silent',
+        (event as Finished).output === 'failed' || scriptedOutcome(context, event) === 'fail',
+      isSilent: ({ context, event }) => scriptedOutcome(context, event) === 'silent',
     },
     actions: {
       answerAgain: emit(({ context, event }) => {
@@ -139,11 +133,14 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       join: assign(({ context, event }) => {
         const { key } = event as Received<Call>;
         const other = senderOf(event as Received<Call>);
-        const joined = (held: Held): Held =>
+        const withSender = (held: Held): Held =>
           held.key !== key || callersOf(held).some((one) => isSame(one, other))
             ? held
             : { ...held, others: [...(held.others ?? []), other] };
-        return { waiting: context.waiting.map(joined), working: context.working.map(joined) };
+        return {
+          waiting: context.waiting.map(withSender),
+          working: context.working.map(withSender),
+        };
       }),
       refuseBroken: enqueueActions((args) => reject(args, 'unavailable')),
       /** Responds to a health probe immediately, bypassing the queue. */
@@ -155,26 +152,26 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       refuseFull: enqueueActions((args) => reject(args, 'full')),
       serve: enqueueActions(({ context, event, enqueue }) => {
         const call = toHeld(event as Received<Call>);
-        const place = String(lowestFreePlace(context.working));
-        enqueue.assign({ working: withCall(context.working, mergeFields(call, { place })) });
-        enqueue.emit(start('work', place, { input: call.input }));
+        const slot = String(nextFreeSlot(context.working));
+        enqueue.assign({ working: withCall(context.working, mergeFields(call, { place: slot })) });
+        enqueue.emit(start('work', slot, { input: call.input }));
       }),
       wait: enqueueActions(({ context, event, enqueue }) => {
         const call = toHeld(event as Received<Call>);
-        const place = String(lowestFreePlace(context.waiting));
-        enqueue.assign({ waiting: withCall(context.waiting, mergeFields(call, { place })) });
+        const slot = String(nextFreeSlot(context.waiting));
+        enqueue.assign({ waiting: withCall(context.waiting, mergeFields(call, { place: slot })) });
         const isStanding = context.congestion === 'standing';
-        if (isTimed) enqueue.emit(start('wait', place, sheds === undefined ? {} : { isStanding }));
+        if (isTimed) enqueue.emit(start('wait', slot, sheds === undefined ? {} : { isStanding }));
         if (sheds === undefined || context.congestion !== 'none') return;
         enqueue.assign({ congestion: 'forming' });
         enqueue.emit(start('interval', '1', {}));
       }),
       /** Sheds the lowest-priority waiting call, to make room for a call with a higher priority. */
       displace: enqueueActions(({ context, enqueue }) => {
-        const least = leastImportantCall(context.waiting, priority);
-        enqueue.assign({ waiting: withoutCall(context.waiting, least) });
-        if (isTimed) enqueue.emit(stop('wait', least.place));
-        fail({ context, enqueue }, least.key, callersOf(least), 'shed');
+        const leastImportant = leastImportantCall(context.waiting, priority);
+        enqueue.assign({ waiting: withoutCall(context.waiting, leastImportant) });
+        if (isTimed) enqueue.emit(stop('wait', leastImportant.place));
+        fail({ context, enqueue }, leastImportant.key, callersOf(leastImportant), 'shed');
       }),
       /**
        * Records a standing queue (non-empty for the whole interval). New calls may then wait only for the target time.
@@ -191,27 +188,27 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
         const next = nextCallToServe(context.waiting, discipline, priority);
         if (next === undefined || context.working.length >= concurrency) return;
         if (isTimed) enqueue.emit(stop('wait', next.place));
-        const place = String(lowestFreePlace(context.working));
+        const slot = String(nextFreeSlot(context.working));
         enqueue.assign({
           waiting: withoutCall(context.waiting, next),
-          working: withCall(context.working, { ...next, place }),
+          working: withCall(context.working, { ...next, place: slot }),
         });
-        enqueue.emit(start('work', place, { input: next.input }));
+        enqueue.emit(start('work', slot, { input: next.input }));
       }),
       sayWhyNot: enqueueActions(({ context, event, enqueue }) => {
-        const held = callAtPlace(context.working, event);
+        const held = callAtSlot(context.working, event);
         // This input is rejected on every attempt, so the failure need not be logged as final.
         const senders = callersOf(held).map(({ final: _, ...sender }) => sender);
         fail({ context, enqueue }, held.key, senders, refuses(held.input) ?? 'error');
       }),
       sayError: enqueueActions(({ context, event, enqueue }) => {
-        const held = callAtPlace(context.working, event);
+        const held = callAtSlot(context.working, event);
         fail({ context, enqueue }, held.key, callersOf(held), 'error');
       }),
       /** The effect is forced to the log before the response is sent. */
       takeEffect: enqueueActions(({ context, event, enqueue }) => {
         if (effects === 'none') return;
-        const { key, input } = callAtPlace(context.working, event);
+        const { key, input } = callAtSlot(context.working, event);
         enqueue.emit(write<EffectRecord>({ effect: key, output: answer(input) }, 'forced'));
         enqueue.emit(mark('effect', { service: id, key }));
         enqueue.assign({ effects: context.effects + 1 });
@@ -219,11 +216,11 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       /** The response for a key is stored as soon as its effect has happened. */
       remember: assign(({ context, event }) => {
         if (effects !== 'once') return {};
-        const { key, input } = callAtPlace(context.working, event);
+        const { key, input } = callAtSlot(context.working, event);
         return { answers: withRow(context.answers, key, answer(input)) };
       }),
       answerCall: enqueueActions(({ context, event, enqueue }) => {
-        const held = callAtPlace(context.working, event);
+        const held = callAtSlot(context.working, event);
         for (const { from, final: _, ...attempt } of callersOf(held)) {
           const output = answer(held.input);
           const reply: Reply = { type: 'reply', key: held.key, output, ...attempt };
@@ -232,7 +229,7 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       }),
       /** Frees the call's worker. */
       release: assign(({ context, event }) => {
-        const held = callAtPlace(context.working, event);
+        const held = callAtSlot(context.working, event);
         const working = withoutCall(context.working, held);
         if (script === undefined) return { working };
         const attempts = withRow(context.attempts, held.key, attemptNumberOf(context, held));
@@ -240,27 +237,33 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       }),
       /** Fails a call that has exceeded the maximum waiting time. */
       giveUp: enqueueActions(({ context, event, enqueue }) => {
-        const held = callAtPlace(context.waiting, event);
+        const held = callAtSlot(context.waiting, event);
         enqueue.assign({ waiting: withoutCall(context.waiting, held) });
         const error = sheds === undefined ? 'waited' : 'shed';
         fail({ context, enqueue }, held.key, callersOf(held), error);
       }),
       forget: enqueueActions(({ context, event, enqueue }) => {
         const { key, from, attempt, answered } = event as Received<Cancel>;
-        const gone: Caller = { from, ...attemptOf({ attempt }) };
+        const canceller: Caller = { from, ...attemptOf({ attempt }) };
         const held = callsOfKey(context.waiting, key).find((one) =>
-          callersOf(one).some((other) => isSame(other, gone)),
+          callersOf(one).some((other) => isSame(other, canceller)),
         );
         if (held === undefined) return;
-        const left = callersOf(held).filter((one) => !isSame(one, gone));
-        const own = callersOf(held).filter((one) => isSame(one, gone));
-        if (answered === true) fail({ context, enqueue }, key, own, 'cancelled');
+        const left = callersOf(held).filter((one) => !isSame(one, canceller));
+        const cancelled = callersOf(held).filter((one) => isSame(one, canceller));
+        if (answered === true) fail({ context, enqueue }, key, cancelled, 'cancelled');
         const [first, ...others] = left;
         if (first !== undefined) {
           // Keep the call in the queue, because other callers are still waiting for it.
           const { key, input, place } = held;
-          const kept: Held = { key, input, place, ...first, ...(others.length > 0 && { others }) };
-          enqueue.assign({ waiting: withCallReplaced(context.waiting, held, kept) });
+          const remaining: Held = {
+            key,
+            input,
+            place,
+            ...first,
+            ...(others.length > 0 && { others }),
+          };
+          enqueue.assign({ waiting: withCallReplaced(context.waiting, held, remaining) });
           return;
         }
         if (isTimed) enqueue.emit(stop('wait', held.place));

@@ -30,7 +30,7 @@ export const attemptKey = (key: string, { attempt }: Attempt): string =>
   JSON.stringify([key, attempt ?? null]);
 
 /** Whether the sender treats a failure as final: it has set `final`, or it is a step of an orchestrator. */
-export const takesFailureAsFinal = ({ from, final }: Pick<Received<Call>, 'from' | 'final'>) =>
+export const treatsFailureAsFinal = ({ from, final }: Pick<Received<Call>, 'from' | 'final'>) =>
   final === true || /^[^/]+\/step\//.test(from);
 
 const machine = setup({

@@ -36,7 +36,7 @@ export type Priority = ((input: unknown) => number) | undefined;
 /** The waiting call with the lowest priority; among equals, the last to arrive. */
 export function leastImportantCall(waiting: readonly Held[], priority: Priority): Held {
   const priorityOf = ({ input }: Held): number => priority?.(input) ?? 0;
-  return waiting.reduce((least, one) => (priorityOf(one) <= priorityOf(least) ? one : least));
+  return waiting.reduce((lowest, one) => (priorityOf(one) <= priorityOf(lowest) ? one : lowest));
 }
 
 /** The next call to serve: the one with the highest priority; among equals, the first or the last to arrive. */
@@ -46,7 +46,7 @@ export function nextCallToServe(
   priority: Priority,
 ): Held | undefined {
   if (priority === undefined) return discipline === 'fifo' ? waiting[0] : waiting.at(-1);
-  const most = Math.max(...waiting.map(({ input }) => priority(input)));
-  const first = waiting.filter(({ input }) => priority(input) === most);
+  const maxPriority = Math.max(...waiting.map(({ input }) => priority(input)));
+  const first = waiting.filter(({ input }) => priority(input) === maxPriority);
   return discipline === 'fifo' ? first[0] : first.at(-1);
 }

@@ -81,7 +81,7 @@ export function resolveOptions(id: string, options: ServiceOptions): ResolvedOpt
     effects: true,
     breakdowns: true,
   });
-  const full: ResolvedOptions = {
+  const resolved: ResolvedOptions = {
     ...options,
     time: options.time ?? constant(0),
     concurrency: options.concurrency ?? 1,
@@ -92,44 +92,46 @@ export function resolveOptions(id: string, options: ServiceOptions): ResolvedOpt
     answer: options.answer ?? ((input) => input ?? null),
     effects: options.effects ?? 'none',
   };
-  const bad = (name: string, value: unknown, legal: string): never => {
-    throw new UserError(`service ${id}: ${name} is ${JSON.stringify(value)}; it must be ${legal}`);
+  const reject = (name: string, value: unknown, expected: string): never => {
+    throw new UserError(
+      `service ${id}: ${name} is ${JSON.stringify(value)}; it must be ${expected}`,
+    );
   };
-  const { concurrency, queue, discipline, errorRate, effects, script, time } = full;
+  const { concurrency, queue, discipline, errorRate, effects, script, time } = resolved;
   if (!(Number.isSafeInteger(concurrency) && concurrency >= 1))
-    bad('concurrency', concurrency, 'a whole number, 1 or more');
+    reject('concurrency', concurrency, 'a whole number, 1 or more');
   if (queue !== null && !(Number.isSafeInteger(queue) && queue >= 0))
-    bad('queue', queue, 'a whole number, 0 or more, or null for no bound');
+    reject('queue', queue, 'a whole number, 0 or more, or null for no bound');
   if (discipline !== 'fifo' && discipline !== 'lifo')
-    bad('discipline', discipline, '"fifo" or "lifo"');
-  if (!(errorRate >= 0 && errorRate <= 1)) bad('errorRate', errorRate, 'a number from 0 to 1');
+    reject('discipline', discipline, '"fifo" or "lifo"');
+  if (!(errorRate >= 0 && errorRate <= 1)) reject('errorRate', errorRate, 'a number from 0 to 1');
   if (effects !== 'none' && effects !== 'every' && effects !== 'once')
-    bad('effects', effects, '"none", "every" or "once"');
+    reject('effects', effects, '"none", "every" or "once"');
   if (script !== undefined && script.length === 0)
-    bad('script', script, 'a list of at least one of "reply", "fail", "silent"');
+    reject('script', script, 'a list of at least one of "reply", "fail", "silent"');
   for (const one of script ?? [])
     if (one !== 'reply' && one !== 'fail' && one !== 'silent')
-      bad('script', one, '"reply", "fail" or "silent"');
+      reject('script', one, '"reply", "fail" or "silent"');
   if (typeof time !== 'function') validateDistribution(time, `service ${id}: time`);
-  if (full.waitsAtMost !== undefined)
-    validateDistribution(full.waitsAtMost, `service ${id}: waitsAtMost`);
-  if (full.priority !== undefined && typeof full.priority !== 'function')
-    bad('priority', full.priority, 'a function from an input to a number');
-  if (full.sheds !== undefined) {
-    validateOptions(owner, full.sheds, { interval: true, target: true }, 'sheds.');
-    validateDistribution(full.sheds.interval, `service ${id}: sheds.interval`);
-    validateDistribution(full.sheds.target, `service ${id}: sheds.target`);
-    if (full.waitsAtMost !== undefined)
+  if (resolved.waitsAtMost !== undefined)
+    validateDistribution(resolved.waitsAtMost, `service ${id}: waitsAtMost`);
+  if (resolved.priority !== undefined && typeof resolved.priority !== 'function')
+    reject('priority', resolved.priority, 'a function from an input to a number');
+  if (resolved.sheds !== undefined) {
+    validateOptions(owner, resolved.sheds, { interval: true, target: true }, 'sheds.');
+    validateDistribution(resolved.sheds.interval, `service ${id}: sheds.interval`);
+    validateDistribution(resolved.sheds.target, `service ${id}: sheds.target`);
+    if (resolved.waitsAtMost !== undefined)
       throw new UserError(
         `service ${id}: sheds and waitsAtMost both limit how long calls wait; leave out one of them`,
       );
   }
-  if (full.breakdowns !== undefined) {
-    validateOptions(owner, full.breakdowns, { after: true, repair: true }, 'breakdowns.');
-    validateDistribution(full.breakdowns.after, `service ${id}: breakdowns.after`);
-    validateDistribution(full.breakdowns.repair, `service ${id}: breakdowns.repair`);
+  if (resolved.breakdowns !== undefined) {
+    validateOptions(owner, resolved.breakdowns, { after: true, repair: true }, 'breakdowns.');
+    validateDistribution(resolved.breakdowns.after, `service ${id}: breakdowns.after`);
+    validateDistribution(resolved.breakdowns.repair, `service ${id}: breakdowns.repair`);
   }
-  return full;
+  return resolved;
 }
 
 /** Whether the service is idempotent and can fail a request that might succeed if it were sent again. */

@@ -48,10 +48,10 @@ export const observer: Observer<Observed> = {
 };
 
 function dispatcherContextOf(view: ServiceView): DispatcherContext | undefined {
-  const desk = (view.all as readonly ProcessView[]).find(({ address }) =>
+  const dispatcher = (view.all as readonly ProcessView[]).find(({ address }) =>
     address.endsWith('/desk'),
   );
-  return desk?.up === true ? (desk.context as DispatcherContext) : undefined;
+  return dispatcher?.up === true ? (dispatcher.context as DispatcherContext) : undefined;
 }
 
 const keysOf = (calls: readonly Held[]): readonly string[] =>
@@ -74,9 +74,9 @@ export const properties = [
   invariant<ServiceView>(
     'no server idle while calls wait',
     (view) => {
-      const desk = dispatcherContextOf(view);
-      if (desk === undefined || desk.waiting.length === 0) return true;
-      return desk.working.length === view.parameters.concurrency;
+      const dispatcher = dispatcherContextOf(view);
+      if (dispatcher === undefined || dispatcher.waiting.length === 0) return true;
+      return dispatcher.working.length === view.parameters.concurrency;
     },
     { description: 'A worker that becomes free takes a waiting call in the same step.' },
   ),
@@ -86,13 +86,14 @@ export const properties = [
       const [earlier, later] = [dispatcherContextOf(before), dispatcherContextOf(after)];
       if (earlier === undefined || later === undefined) return true;
       if (earlier.waiting === later.waiting) return true;
-      const waited = keysOf(earlier.waiting);
+      const waitingBefore = keysOf(earlier.waiting);
       const waiting = keysOf(later.waiting);
-      const gone = waited.length - waited.filter((one) => waiting.includes(one)).length;
+      const dequeuedCount =
+        waitingBefore.length - waitingBefore.filter((one) => waiting.includes(one)).length;
       const left =
         before.parameters.discipline === 'fifo'
-          ? waited.slice(gone)
-          : waited.slice(0, waited.length - gone);
+          ? waitingBefore.slice(dequeuedCount)
+          : waitingBefore.slice(0, waitingBefore.length - dequeuedCount);
       return left.every((one, index) => waiting[index] === one);
     }),
     { description: 'Waiting calls are served in FIFO order, or LIFO if so configured.' },
@@ -116,11 +117,11 @@ export function settled({ observed }: ServiceView): boolean {
  * Returns why unanswered calls may still be waiting: they are in progress, or a message was lost and is not retried.
  */
 export function blocked(view: ServiceView): string | undefined {
-  const desk = dispatcherContextOf(view);
+  const dispatcher = dispatcherContextOf(view);
   const count = view.observed.open.size;
   const calls = `${count} call${count === 1 ? '' : 's'}`;
-  if (desk === undefined) return `${calls} unanswered: the service is down`;
-  if (desk.working.length + desk.waiting.length > 0 || view.inFlight.length > 0)
+  if (dispatcher === undefined) return `${calls} unanswered: the service is down`;
+  if (dispatcher.working.length + dispatcher.waiting.length > 0 || view.inFlight.length > 0)
     return `${calls} under way when the run ended`;
   return `${calls} lost, and nobody asks again`;
 }

@@ -30,23 +30,23 @@ import { controlledWaitMachine, healthMachine, waitMachine, workMachine } from '
  * Throws a {@link UserError} for an invalid option.
  */
 export function defineService(id: NodeId, options: ServiceOptions = {}): Node {
-  const full = resolveOptions(id, options);
-  const desk = defineProcess({
-    machine: dispatcherMachine(id, full),
+  const resolved = resolveOptions(id, options);
+  const dispatcher = defineProcess({
+    machine: dispatcherMachine(id, resolved),
     input: { records: [] },
     recover: (records: readonly EffectRecord[]) => ({ records }),
-    ...(full.queue === null && { queuedCopies }),
+    ...(resolved.queue === null && { queuedCopies }),
   });
-  const { breakdowns } = full;
+  const { breakdowns } = resolved;
   const health = breakdowns && {
     health: defineProcess({
       machine: healthMachine,
       delays: { working: breakdowns.after, repair: breakdowns.repair },
     }),
   };
-  const failures = hasTransientFailures(full) && { failures: failureLog };
-  const processes = { desk, ...health } as unknown as Readonly<Record<string, Process>>;
-  return defineNode({ processes, families: { ...familiesOf(full), ...failures } });
+  const failures = hasTransientFailures(resolved) && { failures: failureLog };
+  const processes = { desk: dispatcher, ...health } as unknown as Readonly<Record<string, Process>>;
+  return defineNode({ processes, families: { ...familiesOf(resolved), ...failures } });
 }
 
 function familiesOf({ time, errorRate, waitsAtMost, sheds }: ResolvedOptions) {
@@ -104,31 +104,31 @@ export interface Services<TId extends string, TNodes extends object = NodesById<
  *     const services = defineServices({ stock: { time: constant(5) }, payments: { errorRate: 0.1 } })
  */
 export function defineServices<TId extends string>(
-  given: Readonly<Record<TId, ServiceOptions>>,
+  definitions: Readonly<Record<TId, ServiceOptions>>,
 ): Services<TId> {
-  const ids = Object.keys(given) as TId[];
-  const deskOf = (id: TId): string => {
+  const ids = Object.keys(definitions) as TId[];
+  const dispatcherOf = (id: TId): string => {
     if (ids.includes(id)) return `${id}/desk`;
     throw new UserError(`there is no service ${JSON.stringify(id)}${suggestion(String(id), ids)}`);
   };
-  const nodes = Object.fromEntries(ids.map((id) => [id, defineService(id, given[id])])) as Readonly<
-    Record<TId, Node>
-  >;
+  const nodes = Object.fromEntries(
+    ids.map((id) => [id, defineService(id, definitions[id])]),
+  ) as Readonly<Record<TId, Node>>;
   return {
     ids,
     nodes,
     call(id, key, input) {
-      const to = deskOf(id);
+      const to = dispatcherOf(id);
       const call: Call = { type: 'call', service: id, key };
       return { type: 'send', to, message: input === undefined ? call : { ...call, input } };
     },
     cancel(id, key) {
       const message: Cancel = { type: 'cancel', service: id, key };
-      return { type: 'send', to: deskOf(id), message };
+      return { type: 'send', to: dispatcherOf(id), message };
     },
     effects(id) {
-      deskOf(id);
-      return given[id].effects ?? 'none';
+      dispatcherOf(id);
+      return definitions[id].effects ?? 'none';
     },
   };
 }

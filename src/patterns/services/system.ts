@@ -30,27 +30,27 @@ export const serviceSystem = defineSystem({
       description: 'Mean time between failures, each repaired in 200 ms; 0: it never fails.',
     }),
   },
-  nodes: (given) => {
+  nodes: (values) => {
     const breakdowns = {
-      after: exponential(given.breaksAfterMs),
+      after: exponential(values.breaksAfterMs),
       repair: exponential(200),
     };
     const options: ServiceOptions = {
-      time: exponential(given.serviceMs),
-      concurrency: given.concurrency,
-      queue: given.queue,
-      discipline: given.discipline,
-      effects: given.effects,
-      errorRate: given.errorPercent / 100,
-      ...(given.breaksAfterMs === 0 ? {} : { breakdowns }),
+      time: exponential(values.serviceMs),
+      concurrency: values.concurrency,
+      queue: values.queue,
+      discipline: values.discipline,
+      effects: values.effects,
+      errorRate: values.errorPercent / 100,
+      ...(values.breaksAfterMs === 0 ? {} : { breakdowns }),
     };
     const services = defineServices({ service: options });
     return {
       ...services.nodes,
-      ...replicate('client', given.clients, (id) =>
+      ...replicate('client', values.clients, (id) =>
         defineClient(
           services,
-          Array.from({ length: given.calls }, (_, index): Request => {
+          Array.from({ length: values.calls }, (_, index): Request => {
             return { type: 'REQUEST', service: 'service', call: `${id}#${index + 1}` };
           }),
         ),

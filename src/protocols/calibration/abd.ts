@@ -43,8 +43,8 @@ interface Server extends VersionedValue {
   readonly task: PendingOperation | null;
 }
 
-function isNewer([counter, server]: Seq, [thanCounter, thanServer]: Seq): boolean {
-  return counter > thanCounter || (counter === thanCounter && server > thanServer);
+function isNewer([counter, server]: Seq, [otherCounter, otherServer]: Seq): boolean {
+  return counter > otherCounter || (counter === otherCounter && server > otherServer);
 }
 
 function majority({ others }: Server): number {

@@ -34,17 +34,20 @@ export const increment = defineTransitionSystem({
   ],
   *next({ shared, threads }, { symmetric }) {
     // A thread is fully described by its pair (t, pc), so a sorted list of pairs is a canonical form.
-    const ordered = (all: readonly Thread[]): readonly Thread[] =>
+    const normalize = (all: readonly Thread[]): readonly Thread[] =>
       symmetric ? all.toSorted((a, b) => a.t - b.t || a.pc - b.pc) : all;
     for (const [i, { t, pc }] of threads.entries()) {
-      const become = (thread: Thread): readonly Thread[] => ordered(threads.with(i, thread));
+      const withThread = (thread: Thread): readonly Thread[] => normalize(threads.with(i, thread));
       if (pc === 1)
         yield {
           label: `read ${i + 1}`,
-          state: { shared, threads: become({ t: shared, pc: 2 }) },
+          state: { shared, threads: withThread({ t: shared, pc: 2 }) },
         };
       if (pc === 2)
-        yield { label: `write ${i + 1}`, state: { shared: t + 1, threads: become({ t, pc: 3 }) } };
+        yield {
+          label: `write ${i + 1}`,
+          state: { shared: t + 1, threads: withThread({ t, pc: 3 }) },
+        };
     }
   },
   properties: ({ invariant }) => [

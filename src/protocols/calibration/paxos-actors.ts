@@ -44,8 +44,8 @@ interface Server {
   readonly accepted: Accepted | null;
 }
 
-function compareBallots([round, server]: Ballot, [toRound, toServer]: Ballot): number {
-  return round - toRound || server - toServer;
+function compareBallots([round, server]: Ballot, [otherRound, otherServer]: Ballot): number {
+  return round - otherRound || server - otherServer;
 }
 
 function majority({ others }: Server): number {

@@ -67,18 +67,18 @@ function proposalOptions(
   value: number,
   majorities: readonly (readonly number[])[],
 ): number {
-  let ways = 0;
+  let witnessCount = 0;
   for (const members of majorities) {
     const reports = members.map((a) => promises[a] ?? null);
     const voted = reports.filter((report) => report !== null);
     if (voted.length < members.length) continue;
     const highest = Math.max(...voted.map(([ballot]) => ballot));
-    ways +=
+    witnessCount +=
       highest === noValue
         ? 1
         : voted.filter(([ballot, reported]) => ballot === highest && reported === value).length;
   }
-  return ways;
+  return witnessCount;
 }
 
 function* leaderSteps(state: State, { acceptors, values, witnesses }: Values) {
@@ -88,8 +88,12 @@ function* leaderSteps(state: State, { acceptors, values, witnesses }: Values) {
       yield { label: `1a(${b})`, state: { ...state, prepares: state.prepares.with(b, true) } };
     if (state.proposals[b] !== noValue) continue;
     for (const v of range(values)) {
-      const ways = proposalOptions(state.promises[b] ?? [], v, majorities);
-      for (let way = 0; way < (witnesses ? ways : Math.min(ways, 1)); way++)
+      const witnessCount = proposalOptions(state.promises[b] ?? [], v, majorities);
+      for (
+        let witness = 0;
+        witness < (witnesses ? witnessCount : Math.min(witnessCount, 1));
+        witness++
+      )
         yield {
           label: `2a(${b}, ${v})`,
           state: { ...state, proposals: state.proposals.with(b, v) },

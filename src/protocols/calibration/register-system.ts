@@ -18,7 +18,7 @@ export interface RegisterSystemOptions {
   readonly name: string;
   readonly description: string;
   readonly servers: Parameter<number>;
-  readonly server: (place: RegisterServer) => Process;
+  readonly server: (identity: RegisterServer) => Process;
   /** Reachability properties, which show that the model is not vacuous. */
   readonly reaches: {
     readonly name: string;
@@ -45,8 +45,12 @@ export function registerSystem({
     nodes: ({ servers, clients }) => {
       const names = Array.from({ length: servers }, (_, i) => `server${i + 1}`);
       return {
-        ...replicate('server', servers, (own, index) =>
-          server({ id: index - 1, name: own, others: names.filter((other) => other !== own) }),
+        ...replicate('server', servers, (serverName, index) =>
+          server({
+            id: index - 1,
+            name: serverName,
+            others: names.filter((other) => other !== serverName),
+          }),
         ),
         ...registerClients(clients, names),
       };

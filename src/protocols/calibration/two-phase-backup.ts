@@ -7,14 +7,14 @@ import { defineTransitionSystem, type Successor } from '../../model/system/trans
 import { noneAbortedWhileOneCommitted, participants } from './tcommit.ts';
 
 type RmState = 'working' | 'prepared' | 'committed' | 'aborted' | 'failed';
-type Choosing = 'start' | 'decideCommit' | 'decideAbort' | 'done';
+type ManagerPhase = 'start' | 'decideCommit' | 'decideAbort' | 'done';
 
 interface State {
   readonly rms: readonly { readonly state: RmState; readonly done: boolean }[];
   /** The decision as the resource managers can see it. */
   readonly tm: 'init' | 'commit' | 'abort' | 'hidden';
-  readonly tmStep: Choosing | 'failAfterCommit' | 'failAfterAbort';
-  readonly backupStep: Choosing;
+  readonly tmStep: ManagerPhase | 'failAfterCommit' | 'failAfterAbort';
+  readonly backupStep: ManagerPhase;
 }
 
 function count(rms: State['rms'], ...states: readonly RmState[]): number {
@@ -24,7 +24,10 @@ function count(rms: State['rms'], ...states: readonly RmState[]): number {
 /** The number of TLC witnesses for "every resource manager is prepared, or one is committed": one per true disjunct. */
 function commitWitnesses(rms: State['rms']): number {
   const committed = count(rms, 'committed');
-  return rms.reduce((ways, { state }) => ways * ((state === 'prepared' ? 1 : 0) + committed), 1);
+  return rms.reduce(
+    (witnessCount, { state }) => witnessCount * ((state === 'prepared' ? 1 : 0) + committed),
+    1,
+  );
 }
 
 /** The number of TLC witnesses for "some resource manager is aborted or failed, and none is committed". */
@@ -36,7 +39,7 @@ function* rmSteps(state: State): Generator<Successor<State>> {
   const { rms, tm } = state;
   for (const [i, rm] of rms.entries()) {
     if (rm.done) continue;
-    const become = (label: string, after: RmState): Successor<State> => ({
+    const successor = (label: string, after: RmState): Successor<State> => ({
       label: `${label} ${i + 1}`,
       state: { ...state, rms: rms.with(i, { ...rm, state: after }) },
     });
@@ -47,20 +50,21 @@ function* rmSteps(state: State): Generator<Successor<State>> {
       };
       continue;
     }
-    if (rm.state === 'working') yield become('rmPrepare', 'prepared');
-    if (tm === 'commit') yield become('rmCommit', 'committed');
+    if (rm.state === 'working') yield successor('rmPrepare', 'prepared');
+    if (tm === 'commit') yield successor('rmCommit', 'committed');
     // The specification has two disjuncts here. If both hold, each yields a successor.
-    if (rm.state === 'working') yield become('rmAbort', 'aborted');
-    if (tm === 'abort') yield become('rmAbort', 'aborted');
+    if (rm.state === 'working') yield successor('rmAbort', 'aborted');
+    if (tm === 'abort') yield successor('rmAbort', 'aborted');
     // At most one resource manager fails. After that, this step changes nothing.
-    yield become('rmFail', count(rms, 'failed') > 0 ? rm.state : 'failed');
+    yield successor('rmFail', count(rms, 'failed') > 0 ? rm.state : 'failed');
   }
 }
 
 function* managerSteps(state: State): Generator<Successor<State>> {
   const { rms, tm, tmStep, backupStep } = state;
-  const times = function* (ways: number, label: string, changed: Partial<State>) {
-    for (let way = 0; way < ways; way++) yield { label, state: { ...state, ...changed } };
+  const times = function* (witnessCount: number, label: string, changed: Partial<State>) {
+    for (let witness = 0; witness < witnessCount; witness++)
+      yield { label, state: { ...state, ...changed } };
   };
   if (tmStep === 'start') {
     yield* times(commitWitnesses(rms), 'tmChooseCommit', { tmStep: 'decideCommit' });

@@ -31,18 +31,18 @@ function* steps({ tm, rms }: State): Generator<Successor<State>> {
     yield { label: 'tmAbort', state: { tm: 'aborted', rms } };
   }
   for (const [i, rm] of rms.entries()) {
-    const become = (label: string, changed: Partial<Rm>): Successor<State> => ({
+    const successor = (label: string, changed: Partial<Rm>): Successor<State> => ({
       label,
       state: { tm, rms: rms.with(i, { ...rm, ...changed }) },
     });
-    if (tm === 'init' && rm.sent) yield become('tmReceivePrepared', { recorded: true });
+    if (tm === 'init' && rm.sent) yield successor('tmReceivePrepared', { recorded: true });
     if (rm.state === 'working') {
-      yield become('rmPrepare', { state: 'prepared', sent: true });
-      yield become('rmChooseToAbort', { state: 'aborted' });
+      yield successor('rmPrepare', { state: 'prepared', sent: true });
+      yield successor('rmChooseToAbort', { state: 'aborted' });
     }
     // The message Commit or Abort is in the set exactly when the transaction manager has decided so.
-    if (tm === 'committed') yield become('rmReceiveCommit', { state: 'committed' });
-    if (tm === 'aborted') yield become('rmReceiveAbort', { state: 'aborted' });
+    if (tm === 'committed') yield successor('rmReceiveCommit', { state: 'committed' });
+    if (tm === 'aborted') yield successor('rmReceiveAbort', { state: 'aborted' });
   }
 }
 

@@ -65,12 +65,12 @@ const addressCache = new WeakMap<object, readonly Address[]>();
 
 /** The addresses of the participants, which depend on the parameters alone. */
 function participantsOf(view: CommitView): readonly Address[] {
-  let known = addressCache.get(view.parameters);
-  if (known === undefined) {
-    known = participants(view).map(({ address }) => address);
-    addressCache.set(view.parameters, known);
+  let cached = addressCache.get(view.parameters);
+  if (cached === undefined) {
+    cached = participants(view).map(({ address }) => address);
+    addressCache.set(view.parameters, cached);
   }
-  return known;
+  return cached;
 }
 
 // Declares `released` an optional state, since only two-phase commit participants can vote READ.

@@ -6,9 +6,9 @@ import { nonBlocking } from './properties.ts';
 
 /** Adds the property `non-blocking` to a system that does not declare it already. */
 export function withNonBlocking(system: AnySystem): AnySystem {
-  const own = system.properties;
-  if (own.some(({ name }) => name === nonBlocking.name)) return system;
-  return variant(system, 'non-blocking', { properties: [...own, nonBlocking] });
+  const declared = system.properties;
+  if (declared.some(({ name }) => name === nonBlocking.name)) return system;
+  return variant(system, 'non-blocking', { properties: [...declared, nonBlocking] });
 }
 
 /** The fields of a run that the classification reads; protocols do not depend on the simulator. */
@@ -20,8 +20,8 @@ interface RunEnding {
 
 /** Classifies a run for the fault matrix. `stuck` is never an allowed outcome. */
 export function faultOutcomeOf(run: RunEnding): FaultOutcome | 'stuck' {
-  const broken = run.properties.some(({ verdict }) => verdict === 'violated');
-  if (broken) return 'violates';
+  const isViolated = run.properties.some(({ verdict }) => verdict === 'violated');
+  if (isViolated) return 'violates';
   if (run.outcome === 'blocked') return 'blocks';
   if (run.outcome === 'stuck') return 'stuck';
   return decisionsIn(run).includes('commit') ? 'ok' : 'abort';

@@ -6,7 +6,7 @@ import type { View } from '../../model/system/view.ts';
 /** The part of the view that the building blocks read. */
 export type LemmaView = Pick<View, 'faults' | 'inFlight' | 'records'>;
 
-const hasSoundDisks = ({ faults }: LemmaView): boolean =>
+const hasIntactDisks = ({ faults }: LemmaView): boolean =>
   faults.diskLosses === 0 && faults.lostForces === 0;
 
 /** An invariant that holds as long as no disk has lost confirmed data. */
@@ -15,7 +15,7 @@ export function lemma<V>(
   description: string,
   holds: (view: V & LemmaView) => boolean,
 ) {
-  return invariant<V & LemmaView>(name, (view) => !hasSoundDisks(view) || holds(view), {
+  return invariant<V & LemmaView>(name, (view) => !hasIntactDisks(view) || holds(view), {
     description,
   });
 }
@@ -28,7 +28,7 @@ export function stepLemma<V>(
 ) {
   return transition<V & LemmaView>(
     name,
-    markReadOnly((before, after) => !hasSoundDisks(after) || allows(before, after)),
+    markReadOnly((before, after) => !hasIntactDisks(after) || allows(before, after)),
     { description },
   );
 }

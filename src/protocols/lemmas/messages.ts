@@ -24,12 +24,12 @@ function difference(all: readonly Envelope[], others: readonly Envelope[]): read
  * The messages that the process sent in the step, except those that were lost at once or were already in a message set.
  */
 export function sentBy(sender: Address, before: FlightView, after: FlightView) {
-  const own = ({ inFlight }: FlightView) => inFlight.filter(({ from }) => from === sender);
-  return difference(own(after), own(before));
+  const messagesOf = ({ inFlight }: FlightView) => inFlight.filter(({ from }) => from === sender);
+  return difference(messagesOf(after), messagesOf(before));
 }
 
 /** The messages to the process that left the network in the step. It is empty if the network kept a copy. */
 export function consumedBy(receiver: Address, before: FlightView, after: FlightView) {
-  const own = ({ inFlight }: FlightView) => inFlight.filter(({ to }) => to === receiver);
-  return difference(own(before), own(after));
+  const messagesOf = ({ inFlight }: FlightView) => inFlight.filter(({ to }) => to === receiver);
+  return difference(messagesOf(before), messagesOf(after));
 }

@@ -23,6 +23,6 @@ export const withIncarnations = <Input extends object>(input: Input) => ({
 const serialsPerIncarnation = 1_000_000_000;
 
 /** The serial number before an incarnation's first request, for clients that identify requests by one number. */
-export function serialBefore(life: number): number {
-  return (life - 1) * serialsPerIncarnation;
+export function serialBefore(incarnation: number): number {
+  return (incarnation - 1) * serialsPerIncarnation;
 }

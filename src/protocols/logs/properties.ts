@@ -54,8 +54,8 @@ export function observeLog<O extends ObservedLog>(
       const command = canonical((data as { readonly command: unknown }).command);
       const { proposed } = observed;
       if (sortedIncludes(proposed, command)) return observed;
-      const place = partitionPoint(proposed, (one) => one < command);
-      return { ...observed, proposed: spliced(proposed, place, 0, [command]) };
+      const index = partitionPoint(proposed, (one) => one < command);
+      return { ...observed, proposed: spliced(proposed, index, 0, [command]) };
     }
     case 'applied': {
       const { index, command } = data as { readonly index: number; readonly command: unknown };
@@ -72,10 +72,10 @@ export function observeLog<O extends ObservedLog>(
   }
 }
 
-function padLog(log: readonly string[], length: number, word: string): readonly string[] {
-  const longer = [...log];
-  while (longer.length < length) longer.push(word);
-  return longer;
+function padLog(log: readonly string[], length: number, placeholder: string): readonly string[] {
+  const padded = [...log];
+  while (padded.length < length) padded.push(placeholder);
+  return padded;
 }
 
 function withLog<O extends ObservedLog>(observed: O, process: Address, log: readonly string[]): O {
@@ -113,13 +113,13 @@ const isCommand = (text: string): boolean =>
   text !== missingEntry && text !== installedEntry && text !== conflictingEntry;
 
 /** Whether a predicate holds at every position of the logs. */
-const inAllLogs = (holdsAt: (logs: readonly (readonly string[])[], place: number) => boolean) =>
-  incrementalInvariant<Lists<string>>(maxLength, firstChangedIndex, (applied, place) =>
-    holdsAt(Object.values(applied), place),
+const inAllLogs = (holdsAt: (logs: readonly (readonly string[])[], index: number) => boolean) =>
+  incrementalInvariant<Lists<string>>(maxLength, firstChangedIndex, (applied, index) =>
+    holdsAt(Object.values(applied), index),
   );
 
-const logsAgree = inAllLogs((all, place) => {
-  const commands = all.map((log) => log[place] ?? missingEntry).filter(isCommand);
+const logsAgree = inAllLogs((all, index) => {
+  const commands = all.map((log) => log[index] ?? missingEntry).filter(isCommand);
   return commands.every((text) => text === commands[0]);
 });
 
@@ -133,7 +133,7 @@ export const logAgreement = invariant<ReplicatedLogView>(
   },
 );
 
-const haveNoGaps = inAllLogs((all, place) => all.every((log) => log[place] !== missingEntry));
+const haveNoGaps = inAllLogs((all, index) => all.every((log) => log[index] !== missingEntry));
 
 /** Prefix: a process applies an index only after all below it. */
 export const logPrefix = invariant<ReplicatedLogView>(
@@ -149,22 +149,22 @@ export const logPrefix = invariant<ReplicatedLogView>(
 const areProposed = incrementalInvariant<ObservedLog>(
   ({ applied }) => maxLength(applied),
   (before, after) =>
-    isWithin(before.proposed, after.proposed)
+    isSubset(before.proposed, after.proposed)
       ? firstChangedIndex(before.applied, after.applied)
       : 0,
-  ({ proposed, applied }, place) =>
+  ({ proposed, applied }, index) =>
     Object.values(applied).every((log) => {
-      const text = log[place] ?? 'null';
+      const text = log[index] ?? 'null';
       return text === 'null' || sortedIncludes(proposed, text) || !isCommand(text);
     }),
 );
 
-/** Whether every string of `some` is in `all`. Both lists must be sorted. Later versions only add strings. */
-function isWithin(some: readonly string[], all: readonly string[]): boolean {
-  if (some === all || isLaterVersion(some, all)) return true;
+/** Whether every string of `subset` is in `all`. Both lists must be sorted. Later versions only add strings. */
+function isSubset(subset: readonly string[], all: readonly string[]): boolean {
+  if (subset === all || isLaterVersion(subset, all)) return true;
   let found = 0;
-  for (const text of all) if (text === some[found]) found++;
-  return found === some.length;
+  for (const text of all) if (text === subset[found]) found++;
+  return found === subset.length;
 }
 
 /** Validity: every applied command has been proposed, except no-ops. */
@@ -174,8 +174,8 @@ export const logValidity = invariant<ReplicatedLogView>(
   { description: 'Only commands that were proposed are applied.', premise: someApplied },
 );
 
-const keepsAllEntries = inAllLogs((all, place) =>
-  all.every((log) => log[place] !== conflictingEntry),
+const keepsAllEntries = inAllLogs((all, index) =>
+  all.every((log) => log[index] !== conflictingEntry),
 );
 
 /** Integrity: a process never applies a different command at an index, even after a crash. */

@@ -14,16 +14,16 @@ export function machineChart(
 }
 
 function stateOf(node: AnyStateNode, edges: ChartWay[]): ChartState {
-  const within: string[] = [];
+  const internalTransitions: string[] = [];
   for (const transition of [...(node.always ?? []), ...[...node.transitions.values()].flat()]) {
     const [target] = transition.target ?? [];
     const label = labelOf(transition);
-    if (target === undefined) within.push(label);
+    if (target === undefined) internalTransitions.push(label);
     else edges.push({ from: node.id, to: target.id, label });
   }
   const children = Object.values(node.states).map((child) => stateOf(child as AnyStateNode, edges));
   const initial = node.type === 'parallel' ? undefined : node.initial?.target[0]?.id;
-  const events = [...new Set(within.filter((one) => one !== ''))];
+  const events = [...new Set(internalTransitions.filter((one) => one !== ''))];
   const note = events.length > 3 ? `${events.slice(0, 3).join(', ')}, ...` : events.join(', ');
   return {
     id: node.id,

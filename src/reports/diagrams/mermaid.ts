@@ -27,18 +27,18 @@ export function mermaid(source: TraceSource, options: MermaidOptions = {}): stri
   const { trace, start, end } = source;
   const nodes = [...new Set(end.all.map(({ node }) => node))];
   const lanes = lanesOf(nodes);
-  const tracked = timersAndDisks(start);
+  const tracker = timersAndDisks(start);
   const lines = nodes.map((node) => `participant ${lanes.one(node)} as ${escapeMermaid(node)}`);
   for (const [index, entry] of trace.slice(0, decisions).entries()) {
-    const when = entry.atUs === undefined ? `${index + 1}.` : `${ms(entry.atUs / 1000)} ms`;
-    lines.push(...entryLines(entry, when, lanes, tracked));
+    const time = entry.atUs === undefined ? `${index + 1}.` : `${ms(entry.atUs / 1000)} ms`;
+    lines.push(...entryLines(entry, time, lanes, tracker));
   }
   const left = trace.length - decisions;
   const note = (text: string): string => `Note over ${lanes.all}: ${escapeMermaid(text)}`;
   if (left > 0) {
-    const until = trace.at(-1)?.atUs;
-    const when = until === undefined ? '' : `, until ${ms(until / 1000)} ms,`;
-    lines.push(note(`${left} more decisions${when} are omitted here`));
+    const endUs = trace.at(-1)?.atUs;
+    const time = endUs === undefined ? '' : `, until ${ms(endUs / 1000)} ms,`;
+    lines.push(note(`${left} more decisions${time} are omitted here`));
   }
   const ending = describeEnd(source);
   if (ending !== undefined) lines.push(note(ending));
@@ -58,34 +58,34 @@ function lanesOf(nodes: readonly NodeId[]): Lanes {
 
 function entryLines(
   entry: TraceEntry,
-  when: string,
+  time: string,
   lanes: Lanes,
-  tracked: TimersAndDisks,
+  tracker: TimersAndDisks,
 ): readonly string[] {
   const { decision } = entry;
-  const acts = actsOf([entry], tracked);
+  const acts = actsOf([entry], tracker);
   const lines: string[] = [];
   if (decision.type === 'deliver' || decision.type === 'drop') {
     const [from, to] = [decision.from, decision.to].map((one) => lanes.one(nodeOfAddress(one)));
-    const text = `${when}: ${formatMessage(decision.message)}`;
+    const text = `${time}: ${formatMessage(decision.message)}`;
     if (decision.type === 'deliver') {
       const copy = decision.duplicate === true ? ', and a copy stays in flight' : '';
       lines.push(`${from}->>${to}: ${escapeMermaid(`${text}${copy}`)}`);
     } else {
       const { cause } = decision;
-      const why = cause === undefined || cause === 'loss' ? '' : `, ${dropCauses[cause]}`;
-      lines.push(`${from}-x${to}: ${escapeMermaid(`${text} is lost${why}`)}`);
+      const causeText = cause === undefined || cause === 'loss' ? '' : `, ${dropCauses[cause]}`;
+      lines.push(`${from}-x${to}: ${escapeMermaid(`${text} is lost${causeText}`)}`);
     }
   }
   for (const act of acts) {
     const notes = actNote(act);
     if (notes.length === 0) continue;
     const [actor] = act.actors;
-    const over = actor === undefined ? lanes.all : lanes.one(nodeOfAddress(actor));
+    const noteLanes = actor === undefined ? lanes.all : lanes.one(nodeOfAddress(actor));
     const isArrow = act.opening.kind === 'deliver' || act.opening.kind === 'drop';
     const [first = '', ...others] = notes;
-    const words = [isArrow ? first : `${when}: ${first}`, ...others];
-    lines.push(`Note over ${over}: ${words.map(escapeMermaid).join('<br/>')}`);
+    const noteLines = [isArrow ? first : `${time}: ${first}`, ...others];
+    lines.push(`Note over ${noteLanes}: ${noteLines.map(escapeMermaid).join('<br/>')}`);
   }
   return lines;
 }

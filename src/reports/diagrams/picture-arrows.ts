@@ -67,10 +67,10 @@ export class ArrowCollector {
     const side = source < target ? 'left' : 'right';
     const [lines, isLost] = [messageLines(envelope.message), end === 'lost'];
     const arrivals = this.#rows[row]?.cells[target]?.arrivals ?? [];
-    const same = arrivals.find(
+    const existing = arrivals.find(
       (one) => one.side === side && one.isLost === isLost && one.lines.join() === lines.join(),
     );
-    if (same === undefined) arrivals.push({ side, lines, isLost, count: 1 });
-    else same.count++;
+    if (existing === undefined) arrivals.push({ side, lines, isLost, count: 1 });
+    else existing.count++;
   }
 }

@@ -38,7 +38,7 @@ const maxRecordNames = 2;
 export class PictureDrawer {
   readonly #lanes: readonly Lane[];
   readonly #rows: readonly Row[];
-  readonly #tracked: TimersAndDisks;
+  readonly #tracker: TimersAndDisks;
   readonly #arrows: ArrowCollector;
   readonly #segments: Segment[] = [];
   readonly #cuts: CutRange[] = [];
@@ -59,7 +59,7 @@ export class PictureDrawer {
       segmentStart: 0,
     }));
     this.#rows = rows;
-    this.#tracked = timersAndDisks(start);
+    this.#tracker = timersAndDisks(start);
     this.#arrows = new ArrowCollector(rows, (address) => this.#laneOf(address).index);
     for (const effect of start) this.#effect(effect, { row: 0, isShown: true });
   }
@@ -68,13 +68,13 @@ export class PictureDrawer {
     const { decision, effects } = entry;
     if (decision.type === 'deliver' || decision.type === 'drop') this.#arrows.arrive(decision, at);
     if (decision.type === 'cut' || decision.type === 'mend') this.#links(decision, at);
-    const trigger = triggerOf(entry, this.#tracked);
+    const trigger = triggerOf(entry, this.#tracker);
     if (trigger !== undefined) this.box(trigger[0], at, trigger[1]);
     if (decision.type === 'fire') this.#fired(decision.process, decision.timer, at);
     if (decision.type === 'crash') this.#crash(this.#laneOf(decision.node), at);
     if (decision.type === 'loseDisk') this.#laneOf(decision.node).records.clear();
     if (decision.type === 'durable') {
-      const record = this.#tracked.nextDurable(decision.node);
+      const record = this.#tracker.nextDurable(decision.node);
       this.#laneOf(decision.node).records.set(shortName(record), record);
     }
     if (decision.type === 'restart') {
@@ -86,7 +86,7 @@ export class PictureDrawer {
     for (const effect of effects) this.#effect(effect, at);
     if (isActing(decision) && decision.crashAfter !== undefined)
       this.#crash(this.#laneOf(actorOf(decision)), at);
-    this.#tracked.note(entry);
+    this.#tracker.note(entry);
   }
 
   box(address: string, { row, isShown }: Position, box: Box): void {
@@ -99,7 +99,7 @@ export class PictureDrawer {
     return this.#lanes.map((lane) => {
       if (lane.isDown) return 'down';
       const states = [...lane.states].map(([process, state]) => stateText(lane, process, state));
-      const records = recordsShown(lane).map((lines) => lines.join(' '));
+      const records = visibleRecords(lane).map((lines) => lines.join(' '));
       return [...states, ...records].filter((text) => text !== '').join(', ');
     });
   }
@@ -114,7 +114,7 @@ export class PictureDrawer {
         ? { kind: 'crash', lines: ['down'] }
         : { kind: 'state', lines: wrapLabel(state), state };
       this.box(lane.node, at, last);
-      for (const lines of recordsShown(lane)) this.box(lane.node, at, { kind: 'disk', lines });
+      for (const lines of visibleRecords(lane)) this.box(lane.node, at, { kind: 'disk', lines });
     }
     if (this.#cutSince !== undefined) this.#cuts.push({ fromRow: this.#cutSince, toRow: row });
     return { arrows: this.#arrows.finish(row), segments: this.#segments, cuts: this.#cuts };
@@ -136,7 +136,7 @@ export class PictureDrawer {
               lines: wrapLabel(`writes ${shortName(effect.record)}`),
             });
       case 'replace':
-        return this.#force(lane, this.#tracked.persisted(effect), at);
+        return this.#force(lane, this.#tracker.persisted(effect), at);
       case 'arm':
         this.#timers.set(`${process}|${effect.timer.id}`, at.row);
         return;
@@ -171,8 +171,8 @@ export class PictureDrawer {
   #removeForceBox(lane: Lane, row: number): void {
     const [started] = lane.writes;
     if (started === undefined || started === row || this.#rows[row]?.atUs === undefined) return;
-    for (let between = started + 1; between < row; between++)
-      if (this.#boxes(between, lane).length > 0) return;
+    for (let middleRow = started + 1; middleRow < row; middleRow++)
+      if (this.#boxes(middleRow, lane).length > 0) return;
     const boxes = this.#boxes(started, lane);
     const index = boxes.findIndex(({ kind }) => kind === 'force');
     if (index >= 0) boxes.splice(index, 1);
@@ -194,8 +194,9 @@ export class PictureDrawer {
     const others = this.#segments.filter(
       (other) => other.kind === 'timer' && other.lane === lane && other.toRow > fromRow,
     );
-    const place = [0, 1].find((free) => others.every((other) => other.place !== free)) ?? 2;
-    this.#segments.push({ lane, fromRow, toRow: row, kind: 'timer', place });
+    const slot =
+      [0, 1].find((candidate) => others.every((other) => other.place !== candidate)) ?? 2;
+    this.#segments.push({ lane, fromRow, toRow: row, kind: 'timer', place: slot });
   }
 
   #links({ type, links }: Cut | Heal, { row, isShown }: Position): void {
@@ -246,7 +247,7 @@ export class PictureDrawer {
 const stateText = ({ node }: Lane, process: string, state: string): string =>
   process === node || state === '' ? state : `${process.slice(node.length + 1)}: ${state}`;
 
-function recordsShown({ isConstant, records }: Lane): readonly (readonly string[])[] {
+function visibleRecords({ isConstant, records }: Lane): readonly (readonly string[])[] {
   if (!isConstant || records.size > maxRecordNames) return [];
   return [...records.values()].map((record) => recordLines(record, (name) => name));
 }

@@ -64,17 +64,17 @@ function withPayload(name: string, payload: object): readonly string[] {
  */
 function shortPayload(payload: object): string {
   const entries = Object.entries(payload).filter(([, value]) => value !== undefined);
-  const words = ([key, value]: readonly [string, unknown]): string =>
+  const formatField = ([key, value]: readonly [string, unknown]): string =>
     value === null ? `no ${key}` : formatPayloadValue({ [key]: value }).slice(1, -1);
-  const fullText = entries.map(words).join(', ');
+  const fullText = entries.map(formatField).join(', ');
   if (fullText.length <= maxPayload) return fullText;
   const parts = [
     ...entries
       .filter(([, value]) => typeof value === 'number')
       .slice(0, 1)
-      .map(words),
+      .map(formatField),
     ...collectStrings(payload).slice(0, 1),
-    ...entries.filter(([, value]) => typeof value === 'boolean').map(words),
+    ...entries.filter(([, value]) => typeof value === 'boolean').map(formatField),
   ];
   return parts.reduce((visible, part) => {
     if (visible === '') return truncateText(part, maxPayload);
@@ -93,17 +93,17 @@ function collectStrings(value: unknown): readonly string[] {
 /** The box for a step's trigger, and the process in whose lane it is drawn. Undefined if the trigger is a message. */
 export function triggerOf(
   { decision, atUs }: TraceEntry,
-  tracked: TimersAndDisks,
+  tracker: TimersAndDisks,
 ): readonly [process: string, box: Box] | undefined {
   const onDisk = ({ node }: WriteResult, kind: Box['kind'], phrase: (name: string) => string) =>
-    [node, { kind, lines: recordLines(tracked.nextDurable(node), phrase) }] as const;
+    [node, { kind, lines: recordLines(tracker.nextDurable(node), phrase) }] as const;
   const event = (verb: string, { type, ...payload }: Message): Box => ({
     kind: 'note',
     lines: withPayload(`${verb} ${type}`, payload),
   });
   switch (decision.type) {
     case 'fire': {
-      const { delay } = tracked.timer(decision.process, decision.timer, atUs);
+      const { delay } = tracker.timer(decision.process, decision.timer, atUs);
       return [decision.process, { kind: 'note', lines: wrapLabel(`${formatTimer(delay)} fires`) }];
     }
     case 'choose':

@@ -36,7 +36,7 @@ export function rowsOf(
     decisions += entries.length;
     return decisions;
   });
-  const newRow = (kind: Row['kind'], given: Partial<Row>): Row => ({
+  const newRow = (kind: Row['kind'], overrides: Partial<Row>): Row => ({
     kind,
     when: '',
     banners: [],
@@ -44,16 +44,16 @@ export function rowsOf(
     states: [],
     decisions: 0,
     cells: Array.from({ length: lanes }, () => ({ arrivals: [], boxes: [] })),
-    ...given,
+    ...overrides,
   });
   // Events at time 0 get their own row, below the initial states.
   const startsLater = (moments[0]?.entries[0]?.atUs ?? 0) > 0;
   const rows: Row[] = [newRow('start', { when: startsLater ? '0 ms' : '' })];
   const positions: Position[] = [];
-  const texts = moments.map(({ sentences }) => sentences.join('\n'));
+  const descriptions = moments.map(({ sentences }) => sentences.join('\n'));
   const halves = [
-    foldRepetitions(texts.slice(0, split)),
-    shiftParts(foldRepetitions(texts.slice(split)), split),
+    foldRepetitions(descriptions.slice(0, split)),
+    shiftParts(foldRepetitions(descriptions.slice(split)), split),
   ];
   const isRetry =
     halves.flat().length > maxRowsWithRetries ? retryFlags(moments) : moments.map(() => false);
@@ -75,8 +75,8 @@ export function rowsOf(
 }
 
 /** Formats a row's time: the step number `3.` becomes `step 3`, and a time such as `10 ms` is unchanged. */
-export function formatTime(when: string): string {
-  return when.endsWith('.') ? `step ${when.slice(0, -1)}` : when;
+export function formatTime(time: string): string {
+  return time.endsWith('.') ? `step ${time.slice(0, -1)}` : time;
 }
 
 function noteOf(part: Exclude<Part, { readonly kind: 'moment' }>, until: string): string {
@@ -88,11 +88,11 @@ function noteOf(part: Exclude<Part, { readonly kind: 'moment' }>, until: string)
 const rangeOf = (part: Part): readonly [first: number, last: number] =>
   part.kind === 'moment' ? [part.index, part.index] : [part.first, part.last];
 
-function shiftParts(parts: readonly Folded[], by: number): readonly Folded[] {
+function shiftParts(parts: readonly Folded[], offset: number): readonly Folded[] {
   return parts.map((part) =>
     part.kind === 'moment'
-      ? { ...part, index: part.index + by }
-      : { ...part, first: part.first + by, last: part.last + by },
+      ? { ...part, index: part.index + offset }
+      : { ...part, first: part.first + offset, last: part.last + offset },
   );
 }
 
@@ -165,8 +165,8 @@ function withRetriesFolded(parts: readonly Folded[], isRetry: readonly boolean[]
 function withoutMiddle(parts: readonly Part[], maxRows: number): readonly Part[] {
   if (parts.length <= maxRows + 1) return parts;
   const repeated = parts.findLastIndex(({ kind }) => kind === 'repeated');
-  const kept = Math.min(Math.floor(maxRows / 4), parts.length - 1 - repeated);
-  const [from, to] = [maxRows - kept, parts.length - kept];
+  const tailLength = Math.min(Math.floor(maxRows / 4), parts.length - 1 - repeated);
+  const [from, to] = [maxRows - tailLength, parts.length - tailLength];
   const [first, last] = [rangeOf(parts[from] as Part)[0], rangeOf(parts[to - 1] as Part)[1]];
   return [...parts.slice(0, from), { kind: 'omitted', first, last }, ...parts.slice(to)];
 }

@@ -24,10 +24,10 @@ export const shivizExpression = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})';
 export function shiviz(source: TraceSource): string {
   requireTrace(source);
   const { trace, start } = source;
-  const tracked = timersAndDisks(start);
+  const tracker = timersAndDisks(start);
   const sentences = trace.map((entry) => {
-    const when = entry.atUs === undefined ? '' : `${ms(entry.atUs / 1000)} ms: `;
-    return `${when}${actsOf([entry], tracked).map(actSentence).join(' ')}`;
+    const timePrefix = entry.atUs === undefined ? '' : `${ms(entry.atUs / 1000)} ms: `;
+    return `${timePrefix}${actsOf([entry], tracker).map(actSentence).join(' ')}`;
   });
   const lines = nodeEvents(source).map(({ node, index, effects, clock }) => {
     const states = effects.flatMap((effect) =>
@@ -37,8 +37,8 @@ export function shiviz(source: TraceSource): string {
     );
     const event =
       index === undefined ? `${states.join('; ') || `${node} starts`}.` : sentences[index];
-    const named = Object.entries(clock).map(([id, count]) => [hostOf(id), count]);
-    return `${event?.replace(/\s*[\r\n]\s*/g, ' ')}\n${hostOf(node)} ${JSON.stringify(Object.fromEntries(named))}\n`;
+    const clockEntries = Object.entries(clock).map(([id, count]) => [hostOf(id), count]);
+    return `${event?.replace(/\s*[\r\n]\s*/g, ' ')}\n${hostOf(node)} ${JSON.stringify(Object.fromEntries(clockEntries))}\n`;
   });
   return lines.join('');
 }

@@ -4,7 +4,6 @@ import { colour, type Hue } from '../page/palette.ts';
 import type { Picture } from './picture.ts';
 import { fontSize } from './picture-labels.ts';
 import type { Arrow, Box, Cell, Row, Segment } from './picture-parts.ts';
-import { boxHeight, labelsHeight, lineHeight, stackHeight } from './row-places.ts';
 import {
   axisWidth,
   type Layout,
@@ -14,6 +13,7 @@ import {
 } from './space-time-layout.ts';
 import type { HueOf } from './state-hues.ts';
 import { round, svgText } from './svg-text.ts';
+import { boxHeight, labelsHeight, lineHeight, stackHeight } from './vertical-layout.ts';
 
 export function segmentOf(
   { lane, fromRow, toRow, kind, state, place = 0 }: Segment,
@@ -70,8 +70,8 @@ export function arrowOf(arrow: Arrow, picture: Picture, layout: Layout): readonl
   const [targetX, targetY] = [laneX[to.lane] ?? 0, rowY[to.row] ?? 0];
   const length = Math.hypot(targetX - x1, targetY - y1) || 1;
   const [ux, uy] = [(targetX - x1) / length, (targetY - y1) / length];
-  const short = end === 'delivered' ? 4 : 16;
-  const [x2, y2] = [targetX - ux * short, targetY - uy * short];
+  const endGap = end === 'delivered' ? 4 : 16;
+  const [x2, y2] = [targetX - ux * endGap, targetY - uy * endGap];
   const tone = end === 'lost' ? colour('red') : colour('ink');
   const line = element('line', {
     x1,
@@ -100,7 +100,7 @@ export function arrowOf(arrow: Arrow, picture: Picture, layout: Layout): readonl
 }
 
 /** Leader lines connect displaced labels to their moment. */
-export function leadersOf({ laneX, rowY, boxesY }: Layout): readonly string[] {
+export function leaderLines({ laneX, rowY, boxesY }: Layout): readonly string[] {
   return boxesY.flatMap((cells, row) =>
     cells.flatMap((y2, lane) => {
       const [x, y1] = [laneX[lane] ?? 0, rowY[row] ?? 0];
@@ -116,23 +116,23 @@ export function rowOf(row: Row, index: number, layout: Layout, hueOf: HueOf): re
   const banners = layout.banners[index] ?? [];
   const top = bannerY[index] ?? 0;
   const bannerX = axisWidth + (width - axisWidth) / 2;
-  const drawn: string[] = [];
+  const elements: string[] = [];
   if (row.kind === 'repeated') {
     const band = { x: axisWidth, y: top - 2, width: width - axisWidth - 6 };
     const height = banners.length * lineHeight + 8;
-    drawn.push(element('rect', { ...band, height, class: 'paper' }));
+    elements.push(element('rect', { ...band, height, class: 'paper' }));
   }
   for (const [line, banner] of banners.entries()) {
-    const half = textWidth(banner, fontSize * 1.06) / 2 + 6;
-    const behind = { x: bannerX - half, y: top + line * lineHeight, width: 2 * half };
-    drawn.push(
-      element('rect', { ...behind, height: lineHeight + 2, class: 'paper' }),
+    const halfWidth = textWidth(banner, fontSize * 1.06) / 2 + 6;
+    const background = { x: bannerX - halfWidth, y: top + line * lineHeight, width: 2 * halfWidth };
+    elements.push(
+      element('rect', { ...background, height: lineHeight + 2, class: 'paper' }),
       svgText(banner, bannerX, top + 12 + line * lineHeight, 'middle', 'banner'),
     );
   }
   for (const [lane, cell] of row.cells.entries())
-    drawn.push(...cellOf(cell, laneX[lane] ?? 0, boxesY[index]?.[lane] ?? 0, hueOf));
-  return drawn;
+    elements.push(...cellOf(cell, laneX[lane] ?? 0, boxesY[index]?.[lane] ?? 0, hueOf));
+  return elements;
 }
 
 /** Draws one cell: message labels above `y` beside the lane, and boxes below `y` on the lane. */
@@ -144,9 +144,9 @@ function cellOf({ arrivals, boxes }: Cell, x: number, y: number, hueOf: HueOf): 
     const edge = isLeft ? x - labelOffset(arrival) : x + labelOffset(arrival);
     return labelLines(arrival).flatMap((line, number) => {
       const [width, lineY] = [linesWidth([line]), top + number * lineHeight];
-      const behind = { x: isLeft ? edge - width : edge, y: lineY, width, height: lineHeight };
+      const background = { x: isLeft ? edge - width : edge, y: lineY, width, height: lineHeight };
       return [
-        element('rect', { ...behind, class: 'paper', 'fill-opacity': 0.85 }),
+        element('rect', { ...background, class: 'paper', 'fill-opacity': 0.85 }),
         svgText(line, edge, lineY + 11, isLeft ? 'end' : 'start'),
       ];
     });

@@ -4,9 +4,9 @@ import { colour } from '../page/palette.ts';
 import type { Picture } from './picture.ts';
 import { fontSize } from './picture-labels.ts';
 import type { Row } from './picture-parts.ts';
-import { lineHeight, pauseHeight } from './row-places.ts';
 import { axisWidth, type Layout, legendLines, titleLineHeight } from './space-time-layout.ts';
 import { svgText } from './svg-text.ts';
+import { lineHeight, pauseHeight } from './vertical-layout.ts';
 
 export function titleOf({ titleLines }: Layout): readonly string[] {
   return titleLines.map((line, index) =>
@@ -37,18 +37,18 @@ export function bandOf({ fromRow, toRow }: Picture['cuts'][number], layout: Layo
 }
 
 /** Rounds the time, since three decimals do not fit on the axis. */
-function axisLabel(when: string): string {
-  if (textWidth(when, fontSize) <= axisWidth - 16) return when;
-  return when.replace(/\d+\.\d+/, (time) => String(Math.round(Number(time) * 10) / 10));
+function axisLabel(time: string): string {
+  if (textWidth(time, fontSize) <= axisWidth - 16) return time;
+  return time.replace(/\d+\.\d+/, (time) => String(Math.round(Number(time) * 10) / 10));
 }
 
 /** The time axis: a label and a grid line for each row, skipping labels that would overlap. */
 export function axisOf(rows: readonly Row[], { rowY, laneX, width }: Layout): readonly string[] {
-  let lowest = 0;
+  let lastLabelY = 0;
   return rows.flatMap(({ kind, when }, index) => {
     const y = rowY[index] ?? 0;
-    if (kind === 'repeated' || when === '' || y < lowest + 13) return [];
-    lowest = y;
+    if (kind === 'repeated' || when === '' || y < lastLabelY + 13) return [];
+    lastLabelY = y;
     const line = { x1: axisWidth - 10, x2: laneX.at(-1) ?? width, y1: y, y2: y };
     return [
       svgText(axisLabel(when), axisWidth - 16, y + 4, 'end', 'faint'),
@@ -62,12 +62,12 @@ export function pauseOf({ y, words }: Layout['pauses'][number], { width }: Layou
   const left = axisWidth - 14;
   const teeth = Math.floor((width - 4 - left) / 16);
   const edge = 'l8 4 8-4'.repeat(teeth).replaceAll('-4l', '-4 ');
-  const back = 'l-8 4-8-4'.repeat(teeth).replaceAll('-4l', '-4');
-  const below = y + pauseHeight - 4;
+  const returnPath = 'l-8 4-8-4'.repeat(teeth).replaceAll('-4l', '-4');
+  const bottomY = y + pauseHeight - 4;
   const line = { fill: 'none', stroke: colour('line') };
   return [
-    element('path', { d: `M${left} ${y}${edge}V${below}${back}z`, class: 'paper' }),
-    element('path', { ...line, d: `M${left} ${y}${edge}M${left} ${below}${edge}` }),
+    element('path', { d: `M${left} ${y}${edge}V${bottomY}${returnPath}z`, class: 'paper' }),
+    element('path', { ...line, d: `M${left} ${y}${edge}M${left} ${bottomY}${edge}` }),
     svgText(words, axisWidth + (width - axisWidth) / 2, y + 15, 'middle', 'faint'),
   ].join('');
 }
@@ -101,7 +101,7 @@ export function momentOf({ rows }: Picture, index: number, layout: Layout): stri
   const y = rowY[index] ?? 0;
   const before = rows[index - 1]?.states;
   const area = { x: 0, y, width, height: Math.max(1, (rowY[index + 1] ?? bottom) - y) };
-  const words = [...sentences, ...banners].join(' ').replaceAll('->', '→');
+  const tooltip = [...sentences, ...banners].join(' ').replaceAll('->', '→');
   return element(
     'rect',
     {
@@ -116,6 +116,6 @@ export function momentOf({ rows }: Picture, index: number, layout: Layout): stri
           ? undefined
           : JSON.stringify(states),
     },
-    words === '' ? '' : element('title', {}, escapeHtml(words)),
+    tooltip === '' ? '' : element('title', {}, escapeHtml(tooltip)),
   );
 }

@@ -6,12 +6,12 @@ import type { Arrival, Segment } from './picture-parts.ts';
 import {
   isTimed,
   labelsHeight,
+  layoutRows,
   lineHeight,
-  type RowPlaces,
   type RowStart,
-  rowPlaces,
   stackHeight,
-} from './row-places.ts';
+  type VerticalLayout,
+} from './vertical-layout.ts';
 
 export const axisWidth = 72;
 export const titleLineHeight = 18;
@@ -21,7 +21,7 @@ const minWidth = 340;
 const textGap = 6;
 
 /** The position of each part, in px. */
-export interface Layout extends RowPlaces {
+export interface Layout extends VerticalLayout {
   readonly width: number;
   readonly height: number;
   /** The middle of each lane. */
@@ -37,28 +37,38 @@ export interface Layout extends RowPlaces {
 export function layoutOf(picture: Picture, title: string | undefined, from?: RowStart): Layout {
   const { lanes, rows, violation } = picture;
   // Lane positions depend on which labels share a height, so labels are wrapped to a width that is known in advance.
-  const leastWidth = Math.max(minWidth, axisWidth + 20 + lanes.length * minLaneDistance);
+  const requiredWidth = Math.max(minWidth, axisWidth + 20 + lanes.length * minLaneDistance);
   const linesOf = (text: string | undefined, isViolation: boolean) =>
     text === undefined
       ? []
-      : breakIntoLines(text, 13, leastWidth - 24).map((line) => ({ text: line, isViolation }));
+      : breakIntoLines(text, 13, requiredWidth - 24).map((line) => ({ text: line, isViolation }));
   const titleLines = [...linesOf(title, false), ...linesOf(violation, true)];
   const headY = titleLines.length * titleLineHeight + (titleLines.length > 0 ? 14 : 6);
   const banners = rows.map((row) =>
     row.banners.flatMap((text) =>
-      breakIntoLines(text, fontSize * 1.06, leastWidth - axisWidth - 24),
+      breakIntoLines(text, fontSize * 1.06, requiredWidth - axisWidth - 24),
     ),
   );
-  const places = rowPlaces(
+  const verticalLayout = layoutRows(
     rows,
     banners.map(({ length }) => length),
     headY + headHeight,
     from,
   );
-  const { laneX, right } = placeLanes(picture, places);
-  const width = Math.max(leastWidth, right);
-  const height = places.bottom + legendLines(picture, places, width).length * lineHeight + 16;
-  return { ...places, width, height, laneX, headY, titleLines, banners, isToScale: isTimed(rows) };
+  const { laneX, right } = placeLanes(picture, verticalLayout);
+  const width = Math.max(requiredWidth, right);
+  const height =
+    verticalLayout.bottom + legendLines(picture, verticalLayout, width).length * lineHeight + 16;
+  return {
+    ...verticalLayout,
+    width,
+    height,
+    laneX,
+    headY,
+    titleLines,
+    banners,
+    isToScale: isTimed(rows),
+  };
 }
 
 /** The space that a label takes: its vertical range, and how far it extends to one side of its lane. */
@@ -70,14 +80,14 @@ interface Extent {
 
 function placeLanes(
   picture: Picture,
-  places: RowPlaces,
+  verticalLayout: VerticalLayout,
 ): { laneX: readonly number[]; right: number } {
   const widest = (extents: readonly Extent[]): number =>
     Math.max(36, ...extents.map(({ reach }) => reach));
   let x = axisWidth - 8;
   let previous: readonly Extent[] = [];
   const laneX = picture.lanes.map((_, lane) => {
-    const left = extentsOf(picture, places, lane, 'left');
+    const left = extentsOf(picture, verticalLayout, lane, 'left');
     let distance = widest(left);
     if (lane > 0)
       distance = Math.max(minLaneDistance, Math.max(distance, widest(previous)) + textGap);
@@ -85,7 +95,7 @@ function placeLanes(
       for (const other of left)
         if (one.top < other.bottom && other.top < one.bottom)
           distance = Math.max(distance, one.reach + other.reach + textGap);
-    previous = extentsOf(picture, places, lane, 'right');
+    previous = extentsOf(picture, verticalLayout, lane, 'right');
     x += distance;
     return x;
   });
@@ -94,7 +104,7 @@ function placeLanes(
 
 function extentsOf(
   { lanes, rows }: Picture,
-  { boxesY }: RowPlaces,
+  { boxesY }: VerticalLayout,
   lane: number,
   side: Arrival['side'],
 ): readonly Extent[] {
@@ -131,7 +141,7 @@ export function labelLines({ lines, count }: Arrival): readonly string[] {
 /** The lines of the legend below a diagram. It explains only the symbols that occur. */
 export function legendLines(
   { rows, segments, arrows }: Picture,
-  { rowY, boxesY }: RowPlaces,
+  { rowY, boxesY }: VerticalLayout,
   width: number,
 ): readonly string[] {
   /** Whether a write's segment extends below the boxes of its row, which hide a short write. */

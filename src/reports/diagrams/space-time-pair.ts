@@ -3,22 +3,22 @@ import { element } from '../page/markup.ts';
 import { colour } from '../page/palette.ts';
 import type { TraceSource } from '../story/story.ts';
 import { pictureOf } from './picture.ts';
-import { drawnPicture, type SpaceTimeOptions } from './space-time.ts';
+import { renderPicture, type SpaceTimeOptions } from './space-time.ts';
 import { axisWidth, type Layout, layoutOf } from './space-time-layout.ts';
 
-/** Draws two runs as aligned SVG diagrams. `same` is the number of decisions in their common prefix. */
+/** Draws two runs as aligned SVG diagrams. `commonLength` is the number of decisions in their common prefix. */
 export function spaceTimePair(
   runs: readonly [TraceSource, TraceSource],
-  same: number,
+  commonLength: number,
   options: Omit<SpaceTimeOptions, 'title'> & { readonly titles: readonly [string, string] },
 ): readonly [string, string] {
-  const pictures = runs.map((run) => pictureOf(run, options.rows ?? 40, same));
+  const pictures = runs.map((run) => pictureOf(run, options.rows ?? 40, commonLength));
   const marks = pictures.map(({ split, rows }) => split ?? rows.length - 1);
-  const free = pictures.map((picture, at) => layoutOf(picture, options.titles[at]));
-  const y = Math.max(...free.map(({ rowTop }, at) => rowTop[marks[at] as number] ?? 0));
+  const unaligned = pictures.map((picture, at) => layoutOf(picture, options.titles[at]));
+  const y = Math.max(...unaligned.map(({ rowTop }, at) => rowTop[marks[at] as number] ?? 0));
   const [one, other] = pictures.map((picture, at) => {
     const title = options.titles[at] as string;
-    const { scale } = free[at] as Layout;
+    const { scale } = unaligned[at] as Layout;
     const layout = layoutOf(picture, title, { row: marks[at] as number, y, scale });
     const line = element('line', {
       x1: axisWidth - 10,
@@ -29,7 +29,7 @@ export function spaceTimePair(
       'stroke-width': 3,
       class: 'difference',
     });
-    return drawnPicture(picture, layout, { ...options, title }, line);
+    return renderPicture(picture, layout, { ...options, title }, line);
   });
   return [one as string, other as string];
 }

@@ -8,7 +8,7 @@ import { type Hue, paletteCss } from '../page/palette.ts';
 import type { TraceSource } from '../story/story.ts';
 import { type Picture, pictureOf } from './picture.ts';
 import { fontSize } from './picture-labels.ts';
-import { arrowOf, leadersOf, rowOf, segmentOf } from './space-time-events.ts';
+import { arrowOf, leaderLines, rowOf, segmentOf } from './space-time-events.ts';
 import {
   axisOf,
   bandOf,
@@ -42,7 +42,7 @@ export function spaceTimeSvg(source: TraceSource, options: SpaceTimeOptions = {}
   validateOptions('spaceTimeSvg', options, { title: true, hues: true, rows: true });
   const picture = pictureOf(source, options.rows ?? 40);
   const name = `Space-time diagram of ${source.system}`;
-  return drawnPicture(picture, layoutOf(picture, options.title), { name, ...options });
+  return renderPicture(picture, layoutOf(picture, options.title), { name, ...options });
 }
 
 /** The vertical position of each moment in such a diagram, with the number of decisions made up to it. */
@@ -55,12 +55,12 @@ export function momentPositions(
   return picture.rows.map(({ decisions }, index) => ({ y: rowY[index] ?? 0, decisions }));
 }
 
-/** Renders the picture as SVG. `more` is extra markup, drawn beneath the labels. */
-export function drawnPicture(
+/** Renders the picture as SVG. `extraMarkup` is extra markup, drawn beneath the labels. */
+export function renderPicture(
   picture: Picture,
   layout: Layout,
   options: SpaceTimeOptions & { readonly name?: string },
-  more = '',
+  extraMarkup = '',
 ): string {
   const hueOf = huesOf(picture, options.hues ?? {});
   const { width, height } = layout;
@@ -83,9 +83,9 @@ export function drawnPicture(
       ...axisOf(picture.rows, layout),
       ...picture.segments.map((segment) => segmentOf(segment, layout, hueOf)),
       ...picture.arrows.flatMap((arrow) => arrowOf(arrow, picture, layout)),
-      more,
+      extraMarkup,
       ...layout.pauses.map((pause) => pauseOf(pause, layout)),
-      ...leadersOf(layout),
+      ...leaderLines(layout),
       ...picture.rows.flatMap((row, index) => rowOf(row, index, layout, hueOf)),
       ...legendOf(picture, layout),
       ...picture.rows.map((_, index) => momentOf(picture, index, layout)),

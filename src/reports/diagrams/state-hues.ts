@@ -7,22 +7,24 @@ export type HueOf = (state: string | undefined) => Hue;
 /** The leader election roles use the same colours as in the explorer's cluster view. */
 const roleHues = { candidate: 'amber', leader: 'green' } as const;
 
-export function huesOf({ rows }: Picture, given: Readonly<Record<string, Hue>>): HueOf {
+export function huesOf({ rows }: Picture, overrides: Readonly<Record<string, Hue>>): HueOf {
   const boxes = rows.flatMap(({ cells }) => cells.flatMap((cell) => cell.boxes));
   const states = boxes.flatMap(({ state }) => state ?? []);
   const hasRoles = states.some((state) => Object.hasOwn(roleHues, state.split('.')[0] ?? ''));
-  const pinned: Readonly<Record<string, Hue>> = hasRoles ? { ...roleHues, ...given } : given;
+  const pinned: Readonly<Record<string, Hue>> = hasRoles
+    ? { ...roleHues, ...overrides }
+    : overrides;
   const chosen = new Map<string, Hue>();
   // Red is reserved for faults and violations.
   const neutral = hues.filter((hue) => hue !== 'red');
-  const free = neutral.filter((hue) => !Object.values(pinned).includes(hue));
-  const usable = free.length > 0 ? free : (['slate'] as const);
+  const unused = neutral.filter((hue) => !Object.values(pinned).includes(hue));
+  const usable = unused.length > 0 ? unused : (['slate'] as const);
   let next = 0;
   const hueOf = (state: string): Hue => {
     // A nested state takes the colour of its innermost part that has one.
     const part = state.split('.').findLast((name) => pinned[name] !== undefined);
-    const own = pinned[state] ?? pinned[part ?? ''];
-    const hue = own ?? chosen.get(state) ?? usable[next++ % usable.length] ?? 'slate';
+    const pinnedHue = pinned[state] ?? pinned[part ?? ''];
+    const hue = pinnedHue ?? chosen.get(state) ?? usable[next++ % usable.length] ?? 'slate';
     chosen.set(state, hue);
     return hue;
   };

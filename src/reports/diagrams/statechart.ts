@@ -90,9 +90,12 @@ function initialsOf(
   initial: string | undefined,
   parent?: string,
 ): readonly Start[] {
-  const own =
+  const starts =
     initial === undefined ? [] : [{ id: `start of ${parent ?? 'chart'}`, to: initial, parent }];
-  return [...own, ...states.flatMap((one) => initialsOf(one.children ?? [], one.initial, one.id))];
+  return [
+    ...starts,
+    ...states.flatMap((one) => initialsOf(one.children ?? [], one.initial, one.id)),
+  ];
 }
 
 const initialDot = ({ id }: Start): ElkNode => ({
@@ -143,7 +146,7 @@ function drawChart(chart: Chart, root: ElkNode): string {
   const transitions = mergeTransitions(chart.ways);
   const boxes: string[] = [];
   const lines: string[] = [];
-  const texts: string[] = [];
+  const labels: string[] = [];
   const visit = (node: ElkNode): void => {
     const { id, x = 0, y = 0, width = 0, height = 0, children = [], edges = [] } = node;
     const state = states.get(id);
@@ -167,7 +170,7 @@ function drawChart(chart: Chart, root: ElkNode): string {
       }
       for (const { text = '', x: left = 0, y: top = 0 } of edge.labels ?? [])
         for (const [index, line] of text.split('\n').entries())
-          texts.push(
+          labels.push(
             element(
               'text',
               {
@@ -196,7 +199,7 @@ function drawChart(chart: Chart, root: ElkNode): string {
       'aria-label': chart.title,
       class: 'statechart',
     },
-    `<title>${escapeHtml(chart.title)}</title><style>${paletteCss('.statechart')}</style>${arrow}${element('rect', { width, height, fill: colour('paper') })}${boxes.join('')}${lines.join('')}${texts.join('')}`,
+    `<title>${escapeHtml(chart.title)}</title><style>${paletteCss('.statechart')}</style>${arrow}${element('rect', { width, height, fill: colour('paper') })}${boxes.join('')}${lines.join('')}${labels.join('')}`,
   );
 }
 
@@ -210,8 +213,8 @@ interface Area {
 function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
   const { name, note, children = [], isParallel = false } = state;
   const { x, y, width } = area;
-  const isWhole = children.length > 0;
-  const at = isWhole ? { x: x + 12 } : { x: x + width / 2, 'text-anchor': 'middle' };
+  const isCompound = children.length > 0;
+  const at = isCompound ? { x: x + 12 } : { x: x + width / 2, 'text-anchor': 'middle' };
   const rect = element('rect', {
     ...area,
     'data-state': state.id,
@@ -221,11 +224,11 @@ function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
     'stroke-width': isMarked ? 3 : 1.3,
     'stroke-dasharray': isParallel ? '6 4' : undefined,
   });
-  const text = (words: string, top: number, size: number, fill: 'ink' | 'faint'): string =>
+  const text = (content: string, top: number, size: number, fill: 'ink' | 'faint'): string =>
     element(
       'text',
       { ...at, y: y + top, 'font-size': size, fill: colour(fill) },
-      escapeHtml(words),
+      escapeHtml(content),
     );
   return [
     rect,

@@ -39,31 +39,33 @@ export function unlessUncertain(one: Cell, mayBeEqual: boolean): Cell {
 /** One sentence for each basis that occurs, such as `12 of 14 published figures match`, with counts of the rest. */
 export function matchSummary(cells: readonly Cell[]): readonly string[] {
   return (['published', 'fitted', 'derived'] as const).flatMap((basis) => {
-    const own = cells.filter((one) => one.basis === basis);
-    if (own.length === 0) return [];
-    const equal = own.filter(({ isEqual }) => isEqual).length;
-    const different = own.filter(contradictsClaim).length;
-    const uncertain = own.length - equal - different;
+    const basisCells = cells.filter((one) => one.basis === basis);
+    if (basisCells.length === 0) return [];
+    const equalCount = basisCells.filter(({ isEqual }) => isEqual).length;
+    const differentCount = basisCells.filter(contradictsClaim).length;
+    const uncertainCount = basisCells.length - equalCount - differentCount;
     const rest = [
-      ...(different > 0 ? [`${different} different`] : []),
-      ...(uncertain > 0 ? [`${uncertain} with too few runs to tell`] : []),
+      ...(differentCount > 0 ? [`${differentCount} different`] : []),
+      ...(uncertainCount > 0 ? [`${uncertainCount} with too few runs to tell`] : []),
     ];
     const suffix = rest.length === 0 ? '' : ` (${rest.join(', ')})`;
-    return [`${formatCount(equal)} of ${formatCount(own.length)} ${basis} figures match${suffix}`];
+    return [
+      `${formatCount(equalCount)} of ${formatCount(basisCells.length)} ${basis} figures match${suffix}`,
+    ];
   });
 }
 
 /** Creates a cell that compares a measured value with its claim exactly. A missing value never matches. */
 export function cell(
   figure: string,
-  what: string,
+  description: string,
   claim: string | number,
   source: string,
   found: string | number | undefined,
 ): Cell {
   return {
     figure,
-    what,
+    what: description,
     claim: String(claim),
     source,
     found: found === undefined ? 'no data' : String(found),
@@ -77,13 +79,13 @@ export function cell(
  */
 export function toleratedCell(
   figure: string,
-  what: string,
+  description: string,
   claim: string,
   source: string,
   found: string,
   isEqual: boolean,
 ): Cell {
-  return { figure, what, claim, source, found, isEqual, basis: 'derived' };
+  return { figure, what: description, claim, source, found, isEqual, basis: 'derived' };
 }
 
 /** Formats an integer with thousands separators: `45,523`. */

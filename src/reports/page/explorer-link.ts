@@ -2,7 +2,7 @@
 import { deflateRawSync } from 'node:zlib';
 import type { RunFile } from '../../model/index.ts';
 import { link, type Text } from './document.ts';
-import { linkedText } from './run-link.ts';
+import { serializeForLink } from './run-link.ts';
 
 /** The path of a system's explorer page, as `explore SYSTEM --out` writes it. */
 export const explorerFile = (system: string): string =>
@@ -14,7 +14,7 @@ export const clusterViewAddress = (system: string): string =>
 
 /** The address that opens the run in the explorer. */
 export function explorerAddress(file: RunFile): string {
-  const run = deflateRawSync(linkedText(file)).toString('base64url');
+  const run = deflateRawSync(serializeForLink(file)).toString('base64url');
   return `${explorerFile(file.header.system)}#run=${run}`;
 }
 

@@ -117,16 +117,16 @@ function escapedText(text: string): string {
 
 function codeSpan(text: string): string {
   // In a table, a pipe would end the cell.
-  const safe = text.replaceAll('|', '\\|');
-  return safe.includes('`') ? `\`\` ${safe} \`\`` : `\`${safe}\``;
+  const escaped = text.replaceAll('|', '\\|');
+  return escaped.includes('`') ? `\`\` ${escaped} \`\`` : `\`${escaped}\``;
 }
 
 /** Adds the XML namespace and the colours that an SVG file needs. An inline SVG inherits them from its page. */
 function toStandaloneSvg(svg: string): string {
-  const named = /^<svg[^>]* xmlns=/.test(svg)
+  const withNamespace = /^<svg[^>]* xmlns=/.test(svg)
     ? svg
     : svg.replace('<svg', '<svg xmlns="http://www.w3.org/2000/svg"');
-  if (named.includes('--cp-ink:')) return named;
+  if (withNamespace.includes('--cp-ink:')) return withNamespace;
   const style = `${paletteCss(':root')}text{font-family:ui-sans-serif,system-ui,"DejaVu Sans",sans-serif}`;
-  return named.replace('>', () => `><style>${style}</style>`);
+  return withNamespace.replace('>', () => `><style>${style}</style>`);
 }

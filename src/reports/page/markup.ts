@@ -13,14 +13,16 @@ export function escapeHtml(text: string): string {
 
 /** Serializes an element. `content` is not escaped. Numeric attributes are rounded to two decimals. */
 export function element(name: string, attributes: Attributes, content = ''): string {
-  const written = Object.entries(attributes)
+  const attributeText = Object.entries(attributes)
     .filter(([, value]) => value !== undefined)
     .map(([key, value]) => {
       const text = typeof value === 'number' ? String(Math.round(value * 100) / 100) : value;
       return ` ${key}="${escapeHtml(text ?? '')}"`;
     })
     .join('');
-  return content === '' ? `<${name}${written}/>` : `<${name}${written}>${content}</${name}>`;
+  return content === ''
+    ? `<${name}${attributeText}/>`
+    : `<${name}${attributeText}>${content}</${name}>`;
 }
 
 /** An upper estimate of a text's width in px, for the common sans-serif fonts. */
@@ -40,11 +42,11 @@ export function breakIntoLines(text: string, fontSize: number, widthPx: number):
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
-    const longer = line === '' ? word : `${line} ${word}`;
-    if (line !== '' && textWidth(longer, fontSize) > widthPx) {
+    const candidate = line === '' ? word : `${line} ${word}`;
+    if (line !== '' && textWidth(candidate, fontSize) > widthPx) {
       lines.push(line);
       line = word;
-    } else line = longer;
+    } else line = candidate;
   }
   return [...lines, line];
 }

@@ -57,5 +57,5 @@ export function paletteCss(selector: string): string {
 
 /** Replaces colour variables with their light values, for tools that do not support CSS custom properties. */
 export function withFixedColours(text: string): string {
-  return text.replace(/var\(--cp-(\w+)\)/g, (named, name: string) => lightPalette[name] ?? named);
+  return text.replace(/var\(--cp-(\w+)\)/g, (match, name: string) => lightPalette[name] ?? match);
 }

@@ -11,7 +11,7 @@ type LinkedRun = Omit<RunFile, 'header'> & {
 };
 
 /** Serialises a run file for a link, before compression. The system's name and module hash are omitted. */
-export function linkedText({ header, decisions, footer }: RunFile): string {
+export function serializeForLink({ header, decisions, footer }: RunFile): string {
   const { system: _, module: _module, ...rest } = header;
   const linked: LinkedRun = { header: rest, decisions, footer };
   return JSON.stringify(linked);
@@ -19,7 +19,7 @@ export function linkedText({ header, decisions, footer }: RunFile): string {
 
 /** The URL fragment for the run. */
 export async function linkOf(file: RunFile): Promise<string> {
-  const packed = new Blob([linkedText(file)])
+  const packed = new Blob([serializeForLink(file)])
     .stream()
     .pipeThrough(new CompressionStream('deflate-raw'));
   let bytes = '';
@@ -29,7 +29,7 @@ export async function linkOf(file: RunFile): Promise<string> {
 }
 
 /** Decodes a link into a run of the named system. Throws a {@link UserError} if the link is invalid. */
-export async function linkedRun(text: string, system: string): Promise<RunFile> {
+export async function decodeRunLink(text: string, system: string): Promise<RunFile> {
   const { header, ...rest } = JSON.parse(await unpack(text)) as LinkedRun;
   return { header: { ...header, system }, ...rest };
 }

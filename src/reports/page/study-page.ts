@@ -95,9 +95,11 @@ function afterFigure({ table: rows, note }: Section): readonly Block[] {
 
 function tallyBanner(cells: readonly Cell[]): readonly Block[] {
   if (cells.length === 0) return [];
-  const isBad = cells.some(contradictsClaim);
-  const rest = isBad ? ' Those that differ from their claims are listed at the end.' : '';
-  return [paragraph(`${matchSummary(cells).join('; ')}.${rest}`, isBad ? 'unequal' : 'equal')];
+  const hasMismatch = cells.some(contradictsClaim);
+  const rest = hasMismatch ? ' Those that differ from their claims are listed at the end.' : '';
+  return [
+    paragraph(`${matchSummary(cells).join('; ')}.${rest}`, hasMismatch ? 'unequal' : 'equal'),
+  ];
 }
 
 export const basisLegend =

@@ -12,18 +12,18 @@ import { describeValue } from '../../model/system/view.ts';
 import type { Act, Action, ActTrigger, Change } from './joining.ts';
 import { mergeActors, mergeSenders } from './joining.ts';
 import type { TimersAndDisks } from './timers-and-disks.ts';
-import { type DataFormat, formatMark, truncatedData } from './words.ts';
+import { type DataFormat, formatMark, truncatedFormat } from './words.ts';
 
 /** The acts of one moment's entries, merged where that loses no information. */
 export function actsOf(
   entries: readonly TraceEntry[],
-  tracked: TimersAndDisks,
-  format = truncatedData,
+  tracker: TimersAndDisks,
+  format = truncatedFormat,
 ): readonly Act[] {
   const acts: Act[] = [];
   for (const entry of entries) {
-    const act = actOf(entry, tracked, format);
-    tracked.note(entry);
+    const act = actOf(entry, tracker, format);
+    tracker.note(entry);
     if (!mergeSenders(acts, act) && !mergeActors(acts, act)) acts.push(act);
   }
   // Run a second pass, because merging senders may have made the acts of several processes equal.
@@ -32,20 +32,20 @@ export function actsOf(
   return joined;
 }
 
-function actOf(entry: TraceEntry, tracked: TimersAndDisks, format: DataFormat): Act {
+function actOf(entry: TraceEntry, tracker: TimersAndDisks, format: DataFormat): Act {
   const { decision, effects } = entry;
   const actor = actorOf(decision, effects);
-  const own = effects.find(
+  const actorStep = effects.find(
     (effect): effect is Extract<Executed, { type: 'step' }> =>
       effect.type === 'step' && effect.process === actor,
   );
   return {
     actors: actor === undefined ? [] : [actor],
-    opening: openingOf(entry, tracked, format),
-    change: own && changeOf(own.before, own.after),
+    opening: openingOf(entry, tracker, format),
+    change: actorStep && changeOf(actorStep.before, actorStep.after),
     actions: actionsOf(
-      effects.filter((effect) => effect !== own),
-      tracked,
+      effects.filter((effect) => effect !== actorStep),
+      tracker,
       format,
     ),
     crashAfter: isActing(decision) ? decision.crashAfter : undefined,
@@ -80,7 +80,7 @@ function writerOf(effects: readonly Executed[]): Address | undefined {
 
 function openingOf(
   { decision, effects, atUs }: TraceEntry,
-  tracked: TimersAndDisks,
+  tracker: TimersAndDisks,
   format: DataFormat,
 ): ActTrigger {
   switch (decision.type) {
@@ -96,7 +96,7 @@ function openingOf(
       return { kind: 'drop', message: format.message(message), from: [from], to: [to], cause };
     }
     case 'fire': {
-      const { delay, ranMs } = tracked.timer(decision.process, decision.timer, atUs);
+      const { delay, ranMs } = tracker.timer(decision.process, decision.timer, atUs);
       return { kind: 'fire', delay, ranMs };
     }
     case 'choose':
@@ -105,17 +105,17 @@ function openingOf(
       return { kind: 'invoke', event: format.message(decision.operation) };
     case 'durable':
     case 'loseForce':
-      return { kind: decision.type, record: format.record(tracked.nextDurable(decision.node)) };
+      return { kind: decision.type, record: format.record(tracker.nextDurable(decision.node)) };
     case 'failWrite': {
-      const record = format.record(tracked.nextDurable(decision.node));
+      const record = format.record(tracker.nextDurable(decision.node));
       const stops = effects.some((effect) => effect.type === 'failed' && effect.stops === true);
       return { kind: 'failWrite', record, stops };
     }
     case 'restart': {
       const { node, tail } = decision;
-      const found = tracked.found(node, tail).map(format.record);
-      const lost = tracked.unforced(node) - tail;
-      return { kind: 'restart', found, lost, forgotten: tracked.forgotten(node, tail) };
+      const found = tracker.found(node, tail).map(format.record);
+      const lost = tracker.unforced(node) - tail;
+      return { kind: 'restart', found, lost, forgotten: tracker.forgotten(node, tail) };
     }
     case 'crash':
     case 'loseDisk':
@@ -135,12 +135,12 @@ function changeOf(before: StateValue | undefined, after: StateValue): Change {
 
 function actionsOf(
   effects: readonly Executed[],
-  tracked: TimersAndDisks,
+  tracker: TimersAndDisks,
   format: DataFormat,
 ): readonly Action[] {
   const actions: Action[] = [];
   for (const effect of effects) {
-    const action = actionOf(effect, tracked, format);
+    const action = actionOf(effect, tracker, format);
     const last = actions.at(-1);
     if (action === undefined) continue;
     if (action.kind === 'send' && last?.kind === 'send' && last.message === action.message)
@@ -154,7 +154,7 @@ function actionsOf(
 
 function actionOf(
   effect: Executed,
-  tracked: TimersAndDisks,
+  tracker: TimersAndDisks,
   format: DataFormat,
 ): Action | undefined {
   switch (effect.type) {
@@ -177,7 +177,7 @@ function actionOf(
         durability: effect.durability,
       };
     case 'replace':
-      return { kind: 'replace', record: format.record(tracked.persisted(effect)) };
+      return { kind: 'replace', record: format.record(tracker.persisted(effect)) };
     case 'mark':
       // The invocation of an operation is already described as the decision's trigger.
       return effect.name === 'invoked'

@@ -59,10 +59,10 @@ function changedFacts(
         counterpart !== undefined && JSON.stringify(fact) !== JSON.stringify(counterpart);
       return differs ? [fact] : [];
     });
-  const [first, then] = [differing(old, changed), differing(changed, old)];
+  const [first, newFacts] = [differing(old, changed), differing(changed, old)];
   return first.length === 0
     ? []
-    : [`Before the last step ${describeFacts(first)}; after it ${describeFacts(then)}.`];
+    : [`Before the last step ${describeFacts(first)}; after it ${describeFacts(newFacts)}.`];
 }
 
 function factCollector(): { readonly facts: Map<string, Fact>; readonly note: RecordFact } {
@@ -74,12 +74,12 @@ function factCollector(): { readonly facts: Map<string, Fact>; readonly note: Re
 function describeFacts(facts: readonly Fact[]): string {
   const sentences = new Set<string>();
   const states = new Map<string, Set<string>>();
-  const inAState = new Set(
+  const processesWithState = new Set(
     facts.flatMap((fact) => ('process' in fact && fact.state !== 'up' ? [fact.process] : [])),
   );
   for (const fact of facts) {
     if ('sentence' in fact) sentences.add(truncateText(fact.sentence, maxFactLength));
-    else if (fact.state !== 'up' || !inAState.has(fact.process))
+    else if (fact.state !== 'up' || !processesWithState.has(fact.process))
       states.set(fact.state, (states.get(fact.state) ?? new Set()).add(fact.process));
   }
   const all = [

@@ -50,8 +50,8 @@ export function faultClause(fault: Fault): string {
     case 'loss':
     case 'duplication': {
       const share = `${Math.round(fault.probability * 1000) / 10} % of the messages`;
-      const what = fault.fault === 'loss' ? 'are lost' : 'arrive again';
-      return `${share}${describeLinkList(fault.links)} ${what} ${describeSpan(fault)}`;
+      const effect = fault.fault === 'loss' ? 'are lost' : 'arrive again';
+      return `${share}${describeLinkList(fault.links)} ${effect} ${describeSpan(fault)}`;
     }
     case 'delay':
       return `messages${describeLinkList(fault.links)} take longer by ${describeDistribution(fault.by)} ${describeSpan(fault)}`;
@@ -78,13 +78,13 @@ function writesOf({ probability = 1 }: LostForceFault | FailedWriteFault): strin
 }
 
 function crashClause({ node, atMs, point, forMs, loseDisk, tail }: CrashFault): string {
-  const when =
+  const timeText =
     point === undefined
       ? `at ${ms(atMs ?? 0)} ms`
       : `right ${point.moment} the ${describeCrashPoint(point)}`;
   const disk = loseDisk === true ? ', loses its disk' : '';
-  const back = forMs === undefined ? 'stays down' : `restarts after ${ms(forMs)} ms`;
-  return `${node} crashes ${when}${disk} and ${back}${describeTail(tail)}`;
+  const restartText = forMs === undefined ? 'stays down' : `restarts after ${ms(forMs)} ms`;
+  return `${node} crashes ${timeText}${disk} and ${restartText}${describeTail(tail)}`;
 }
 
 function describeTail(tail: CrashFault['tail']): string {
@@ -119,13 +119,13 @@ function describeLinkList(links: LinkList | undefined): string {
   return ` over ${links.map(([from, to]) => `${from}->${to}`).join(' ')}`;
 }
 
-function describeShift(byMs: number, forth: string, back: string): string {
-  return `${ms(Math.abs(byMs))} ms ${byMs < 0 ? back : forth}`;
+function describeShift(byMs: number, forward: string, backward: string): string {
+  return `${ms(Math.abs(byMs))} ms ${byMs < 0 ? backward : forward}`;
 }
 
 function describeSpan({ atMs = 0, forMs, repeat }: Span): string {
-  const until = forMs === undefined ? '' : ` for ${ms(forMs)} ms`;
+  const durationText = forMs === undefined ? '' : ` for ${ms(forMs)} ms`;
   const repeatNote =
     repeat === undefined ? '' : `, ${repeat.times} times, every ${ms(repeat.everyMs)} ms`;
-  return `from ${ms(atMs)} ms on${until}${repeatNote}`;
+  return `from ${ms(atMs)} ms on${durationText}${repeatNote}`;
 }

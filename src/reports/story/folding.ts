@@ -24,11 +24,11 @@ const maxBlockLength = 12;
 const minRepeatsToFold = 2;
 
 /** Folds a list of moments, each given by its description without the time. */
-export function foldRepetitions(texts: readonly string[]): readonly Folded[] {
+export function foldRepetitions(descriptions: readonly string[]): readonly Folded[] {
   const folded: Folded[] = [];
   let index = 0;
-  while (index < texts.length) {
-    const block = findRepetition(texts, index);
+  while (index < descriptions.length) {
+    const block = findRepetition(descriptions, index);
     const length = block?.length ?? 1;
     for (let offset = 0; offset < length; offset++)
       folded.push({ kind: 'moment', index: index + offset });
@@ -43,12 +43,12 @@ export function foldRepetitions(texts: readonly string[]): readonly Folded[] {
 
 /** The shortest block that begins here and is repeated, with how many more times it happens. */
 function findRepetition(
-  texts: readonly string[],
+  descriptions: readonly string[],
   from: number,
 ): { readonly length: number; readonly times: number } | undefined {
   for (let length = 1; length <= maxBlockLength; length++) {
     let end = from + length;
-    while (end < texts.length && texts[end] === texts[end - length]) end++;
+    while (end < descriptions.length && descriptions[end] === descriptions[end - length]) end++;
     const times = Math.floor((end - from) / length) - 1;
     if (times >= minRepeatsToFold) return { length, times };
   }

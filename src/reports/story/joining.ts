@@ -77,16 +77,16 @@ export function mergeSenders(acts: Act[], act: Act): boolean {
   }
   const before = last.opening;
   if (opening.kind !== 'deliver' || before.kind !== 'deliver') return false;
-  const silent =
+  const hasNoEffect =
     last.actions.length === 0 &&
     last.crashAfter === undefined &&
     last.change?.before === last.change?.after;
-  const same =
+  const canMerge =
     last.actors.join() === act.actors.join() &&
     !opening.from.some((sender) => before.from.includes(sender)) &&
     before.message === opening.message &&
     before.duplicate === opening.duplicate;
-  if (!silent || !same) return false;
+  if (!hasNoEffect || !canMerge) return false;
   acts[acts.length - 1] = {
     ...act,
     opening: { ...opening, from: [...before.from, ...opening.from] },

@@ -20,7 +20,7 @@ export function actSentence(act: Act): string {
   const { opening, actors, change, actions } = act;
   const isPlural = actors.length > 1;
   const verbs = verbsOf(actions, isPlural);
-  const moved = stateChangeArrow(change);
+  const stateChange = stateChangeArrow(change);
   const crash = describeCrash(act);
   // If other processes of the node continue the step, the crash at its end is attributed to the node.
   const end =
@@ -28,19 +28,19 @@ export function actSentence(act: Act): string {
   const start = describeTrigger(opening, actors);
   if (hasOtherSubject(opening)) {
     const rest = joinVerbs([
-      ...(moved === '' ? [] : [`${isPlural ? 'go' : 'goes'} ${describeTransition(change)}`]),
+      ...(stateChange === '' ? [] : [`${isPlural ? 'go' : 'goes'} ${describeTransition(change)}`]),
       ...verbs,
     ]);
     // If the first action is another process's step, it names its own subject, so none is added.
-    const isOthers = moved === '' && actions[0]?.kind === 'follow';
+    const isOtherProcess = stateChange === '' && actions[0]?.kind === 'follow';
     const subject = isPlural ? 'they' : opening.kind === 'restart' ? 'it' : joinWithAnd(actors);
     // The subject of the crash must be the process, not the timer or the record.
     if (rest === '' && end !== '' && opening.kind !== 'restart')
       return `${start}; ${subject} then ${crash}.`;
-    return `${start}${rest === '' ? '' : `; ${isOthers ? '' : `${subject} `}${rest}`}${end}.`;
+    return `${start}${rest === '' ? '' : `; ${isOtherProcess ? '' : `${subject} `}${rest}`}${end}.`;
   }
-  const parenthesis = moved === '' ? '' : ` (${moved})`;
-  if (verbs.length === 0 && moved === '' && end === '' && change !== undefined)
+  const parenthesis = stateChange === '' ? '' : ` (${stateChange})`;
+  if (verbs.length === 0 && stateChange === '' && end === '' && change !== undefined)
     return `${start}; ${isPlural ? 'they stay' : 'it stays'} ${describeState(change)}.`;
   const [first, ...others] = verbs;
   if (first === undefined) return `${start}${parenthesis}${end}.`;
@@ -83,50 +83,53 @@ function hasOtherSubject({ kind }: ActTrigger): boolean {
   );
 }
 
-function describeTrigger(opening: ActTrigger, actors: readonly string[]): string {
-  const who = joinWithAnd(actors);
+function describeTrigger(trigger: ActTrigger, actors: readonly string[]): string {
+  const subject = joinWithAnd(actors);
   const isPlural = actors.length > 1;
-  switch (opening.kind) {
+  switch (trigger.kind) {
     case 'deliver': {
-      const copy = opening.duplicate ? ', of which a copy stays in flight' : '';
-      return `${who} ${isPlural ? 'receive' : 'receives'} ${opening.message} from ${joinWithAnd(opening.from)}${copy}`;
+      const copy = trigger.duplicate ? ', of which a copy stays in flight' : '';
+      return `${subject} ${isPlural ? 'receive' : 'receives'} ${trigger.message} from ${joinWithAnd(trigger.from)}${copy}`;
     }
     case 'drop': {
-      const { message, from, to, cause } = opening;
-      const down = `${joinWithAnd(to)} ${to.length > 1 ? 'are' : 'is'} down`;
+      const { message, from, to, cause } = trigger;
+      const downText = `${joinWithAnd(to)} ${to.length > 1 ? 'are' : 'is'} down`;
       const cut = `the link is cut`;
-      const why = cause === 'down' ? `: ${down}` : cause === 'cut' ? `: ${cut}` : ' by the network';
-      return `${message} from ${joinWithAnd(from)} to ${joinWithAnd(to)} is lost${cause === undefined ? '' : why}`;
+      const causeText =
+        cause === 'down' ? `: ${downText}` : cause === 'cut' ? `: ${cut}` : ' by the network';
+      return `${message} from ${joinWithAnd(from)} to ${joinWithAnd(to)} is lost${cause === undefined ? '' : causeText}`;
     }
     case 'fire': {
-      const ran = opening.ranMs === undefined ? '' : ` after ${ms(opening.ranMs)} ms`;
-      return `The ${formatTimer(opening.delay, isPlural)} of ${who} ${isPlural ? 'fire' : 'fires'}${ran}`;
+      const elapsedText = trigger.ranMs === undefined ? '' : ` after ${ms(trigger.ranMs)} ms`;
+      return `The ${formatTimer(trigger.delay, isPlural)} of ${subject} ${isPlural ? 'fire' : 'fires'}${elapsedText}`;
     }
     case 'choose':
-      return `${who} ${isPlural ? 'choose' : 'chooses'} ${opening.event}`;
+      return `${subject} ${isPlural ? 'choose' : 'chooses'} ${trigger.event}`;
     case 'invoke':
-      return `${who} ${isPlural ? 'invoke' : 'invokes'} ${opening.event}`;
+      return `${subject} ${isPlural ? 'invoke' : 'invokes'} ${trigger.event}`;
     case 'durable':
       return isPlural
-        ? `The record ${opening.record} is on the disks of ${who}`
-        : `The record ${opening.record} is on the disk of ${who}`;
+        ? `The record ${trigger.record} is on the disks of ${subject}`
+        : `The record ${trigger.record} is on the disk of ${subject}`;
     case 'loseForce':
       return isPlural
-        ? `The disks of ${who} acknowledge the record ${opening.record} without persisting it`
-        : `The disk of ${who} acknowledges the record ${opening.record} without persisting it`;
+        ? `The disks of ${subject} acknowledge the record ${trigger.record} without persisting it`
+        : `The disk of ${subject} acknowledges the record ${trigger.record} without persisting it`;
     case 'failWrite': {
-      const fails = isPlural
-        ? `The disks of ${who} fail to write the record ${opening.record}`
-        : `The disk of ${who} fails to write the record ${opening.record}`;
-      return opening.stops ? `${fails}, and ${who} ${isPlural ? 'stop' : 'stops'}` : fails;
+      const failureText = isPlural
+        ? `The disks of ${subject} fail to write the record ${trigger.record}`
+        : `The disk of ${subject} fails to write the record ${trigger.record}`;
+      return trigger.stops
+        ? `${failureText}, and ${subject} ${isPlural ? 'stop' : 'stops'}`
+        : failureText;
     }
     case 'crash':
-      return `${who} ${isPlural ? 'crash' : 'crashes'}`;
+      return `${subject} ${isPlural ? 'crash' : 'crashes'}`;
     case 'loseDisk':
-      return `${who} ${isPlural ? 'lose their disks' : 'loses its disk'}`;
+      return `${subject} ${isPlural ? 'lose their disks' : 'loses its disk'}`;
     case 'restart': {
       const disk = isPlural ? 'on each disk' : 'on its disk';
-      const { found, lost: all, forgotten } = opening;
+      const { found, lost: all, forgotten } = trigger;
       const lost = all - forgotten;
       const records = found.length === 1 ? 'the record' : 'the records';
       const recovered =
@@ -139,36 +142,36 @@ function describeTrigger(opening: ActTrigger, actors: readonly string[]): string
         lost === 0
           ? ''
           : `; ${lost} ${lost === 1 ? 'record' : 'records'} had not been forced and ${lost === 1 ? 'is' : 'are'} gone`;
-      return `${who} ${isPlural ? 'restart' : 'restarts'} and ${isPlural ? 'find' : 'finds'} ${recovered}${unpersisted}${lostNote}`;
+      return `${subject} ${isPlural ? 'restart' : 'restarts'} and ${isPlural ? 'find' : 'finds'} ${recovered}${unpersisted}${lostNote}`;
     }
     case 'cut':
-      return `The network is partitioned ${describeLinks(opening.links)}`;
+      return `The network is partitioned ${describeLinks(trigger.links)}`;
     case 'mend':
-      return opening.links.length === 0
+      return trigger.links.length === 0
         ? 'All links heal'
-        : `The links ${describeLinks(opening.links)} heal`;
+        : `The links ${describeLinks(trigger.links)} heal`;
   }
 }
 
 function describeAction(action: Action, isPlural: boolean): string {
-  const s = (verb: string): string => (isPlural ? verb : `${verb}s`);
+  const conjugate = (verb: string): string => (isPlural ? verb : `${verb}s`);
   switch (action.kind) {
     case 'send':
-      return `${s('send')} ${action.message} to ${joinWithAnd(action.to)}`;
+      return `${conjugate('send')} ${action.message} to ${joinWithAnd(action.to)}`;
     case 'local':
       return `${isPlural ? 'pass' : 'passes'} ${action.message} on to ${action.to}`;
     case 'write':
       return action.durability === 'forced'
-        ? `${s('force')} the record ${action.record}`
-        : `${s('write')} the record ${action.record} without forcing it`;
+        ? `${conjugate('force')} the record ${action.record}`
+        : `${conjugate('write')} the record ${action.record} without forcing it`;
     case 'replace':
-      return `${s('persist')} the record ${action.record}`;
+      return `${conjugate('persist')} the record ${action.record}`;
     case 'mark':
-      return `${s('note')} ${joinWithAnd(action.marks.map((mark) => `“${mark}”`))}`;
+      return `${conjugate('note')} ${joinWithAnd(action.marks.map((mark) => `“${mark}”`))}`;
     case 'start':
-      return `${s('start')} ${action.process}`;
+      return `${conjugate('start')} ${action.process}`;
     case 'stop':
-      return `${s('end')} ${action.process}`;
+      return `${conjugate('end')} ${action.process}`;
     case 'follow':
       return `${action.process} goes ${describeTransition(action.change)}`;
   }
@@ -213,24 +216,24 @@ function joinVerbs(parts: readonly string[]): string {
 
 /** A scheduled fault, as listed before the trace. */
 export function faultSentence(fault: Fault): string {
-  const until = ({ atMs = 0, forMs }: Span): string =>
+  const describePeriod = ({ atMs = 0, forMs }: Span): string =>
     forMs === undefined ? `from ${ms(atMs)} ms on` : `from ${ms(atMs)} to ${ms(atMs + forMs)} ms`;
   const isPlain = !('repeat' in fault) && !('links' in fault) && !('direction' in fault);
   if (fault.fault === 'crash' && fault.tail === undefined) {
     const { node, point, atMs, forMs, loseDisk } = fault;
-    const when =
+    const timeText =
       point === undefined
         ? `at ${ms(atMs ?? 0)} ms`
         : `right ${point.moment} the ${describeCrashPoint(point)}`;
-    const then = forMs === undefined ? 'stay down' : `restart ${ms(forMs)} ms later`;
-    return `${node} is going to crash ${when}${loseDisk === true ? ', lose its disk' : ''} and ${then}.`;
+    const restartText = forMs === undefined ? 'stay down' : `restart ${ms(forMs)} ms later`;
+    return `${node} is going to crash ${timeText}${loseDisk === true ? ', lose its disk' : ''} and ${restartText}.`;
   }
   if (fault.fault === 'partition' && isPlain && fault.groups !== undefined)
-    return `${joinWithAnd(fault.groups.map((group) => joinWithAnd(group)))} will be cut off ${until(fault)}.`;
+    return `${joinWithAnd(fault.groups.map((group) => joinWithAnd(group)))} will be cut off ${describePeriod(fault)}.`;
   if (fault.fault === 'loss' && isPlain)
-    return `Messages are lost with probability ${fault.probability} ${until(fault)}.`;
+    return `Messages are lost with probability ${fault.probability} ${describePeriod(fault)}.`;
   if (fault.fault === 'duplication' && isPlain)
-    return `Messages arrive twice with probability ${fault.probability} ${until(fault)}.`;
+    return `Messages arrive twice with probability ${fault.probability} ${describePeriod(fault)}.`;
   const clause = faultClause(fault);
   // Node names are not capitalized.
   const isName = !/^(the clock|the disk|links|messages|forced writes|everything) /.test(clause);
@@ -239,8 +242,8 @@ export function faultSentence(fault: Fault): string {
 
 /** Reports a scheduled crash that was never reached. Otherwise the run would seem to have survived it. */
 export function unreachedSentence({ node, point }: CrashFault): string {
-  const never = point === undefined ? '' : `: there was no ${describeCrashPoint(point)}`;
-  return `${node} never reached its crash point${never}.`;
+  const reason = point === undefined ? '' : `: there was no ${describeCrashPoint(point)}`;
+  return `${node} never reached its crash point${reason}.`;
 }
 
 /** Describes processes grouped by state, in order of appearance: `coordinator is in idle; p1 and p2 are in working`. */
@@ -278,14 +281,15 @@ export function describeSettled(
   { arrived, invoked } = { arrived: 0, invoked: 0 },
 ): string {
   const nodes = [...new Set(end.all.map(({ node }) => node))];
-  const down = nodes.filter((node) => !end.isUp(node));
+  const downText = nodes.filter((node) => !end.isUp(node));
   const up = nodes.filter((node) => end.isUp(node));
   const isCut = up.some((from) => up.some((to) => from !== to && !end.isConnected(from, to)));
   const unstarted = arrived - invoked;
   const state = unstarted > 0 ? 'all work in progress has finished' : 'nothing is left to wait for';
-  const who = isCut ? 'nodes that reach each other' : 'the nodes that are up';
-  const parts = [down.length === 0 && !isCut ? state : `${state} between ${who}`];
-  if (down.length > 0) parts.push(`${joinWithAnd(down)} ${down.length === 1 ? 'is' : 'are'} down`);
+  const subject = isCut ? 'nodes that reach each other' : 'the nodes that are up';
+  const parts = [downText.length === 0 && !isCut ? state : `${state} between ${subject}`];
+  if (downText.length > 0)
+    parts.push(`${joinWithAnd(downText)} ${downText.length === 1 ? 'is' : 'are'} down`);
   if (unstarted === 1) parts.push('1 operation has not started yet');
   if (unstarted > 1) parts.push(`${unstarted} operations have not started yet`);
   return parts.join('; ');
@@ -376,7 +380,7 @@ export function repeatedSentence(times: number, until: string): string {
 }
 
 /** The note for moments omitted from the middle of a trace. */
-export function leftOutSentence(moments: number): string {
+export function omittedSentence(moments: number): string {
   return `… ${moments} ${moments === 1 ? 'moment' : 'moments'} without a fault …`;
 }
 

@@ -9,13 +9,13 @@ import { describeValue, type View } from '../../model/system/view.ts';
 import type { Run } from '../../simulator/options.ts';
 import type { Replay } from '../../simulator/replay.ts';
 import { actsOf } from './acts.ts';
-import { type Block, elideFaultFreeMoments, joinBlocks } from './calm-middle.ts';
+import { type Block, elideFaultFreeMoments, joinBlocks } from './elide-moments.ts';
 import { foldRepetitions } from './folding.ts';
 import {
   actSentence,
   faultSentence,
   inFlightSentence,
-  leftOutSentence,
+  omittedSentence,
   outcomeSentence,
   repeatedSentence,
   replaySentence,
@@ -25,7 +25,7 @@ import {
   verdictsSentence,
 } from './sentences.ts';
 import { timersAndDisks } from './timers-and-disks.ts';
-import { formatMessage, ms, truncatedData, wholeData } from './words.ts';
+import { formatMessage, fullFormat, ms, truncatedFormat } from './words.ts';
 
 /** The input of a story or a diagram: a run that kept its trace, or a replayed file. */
 export type TraceSource = Run | Replay;
@@ -77,29 +77,32 @@ export interface StoryOptions {
 export function story(source: TraceSource, options: StoryOptions = {}): string {
   validateOptions('story', options, { width: true, lines: true, truncate: true });
   const { width = 100, lines: maxLines, truncate = true } = options;
-  const { opening, paragraphs, ending } = storyParts(source, truncate ? truncatedData : wholeData);
+  const { opening, paragraphs, ending } = storyParts(
+    source,
+    truncate ? truncatedFormat : fullFormat,
+  );
   const margin = Math.max(6, ...paragraphs.map(({ when }) => when.length)) + 2;
-  const wrapped = createWrapper(width);
-  const before = [...opening.flatMap((sentence) => wrapped(sentence, '', 0)), ''];
-  const after = ['', ...ending.flatMap((sentence) => wrapped(sentence, '', 0))];
+  const wrap = createWrapper(width);
+  const before = [...opening.flatMap((sentence) => wrap(sentence, '', 0)), ''];
+  const after = ['', ...ending.flatMap((sentence) => wrap(sentence, '', 0))];
   const blocks: Block[] = [];
   for (const { when, sentences, repeats = 0, ...paragraph } of paragraphs) {
     const lines = sentences.flatMap((sentence, index) =>
-      wrapped(sentence, (index === 0 ? when : '').padStart(margin - 2), margin),
+      wrap(sentence, (index === 0 ? when : '').padStart(margin - 2), margin),
     );
     // The note "The same 4 more times" must stay with the block that it refers to.
     const repeated = blocks.splice(blocks.length - repeats, repeats);
     blocks.push(joinBlocks([...repeated, { ...paragraph, lines }]));
   }
-  const room = (maxLines ?? Number.POSITIVE_INFINITY) - before.length - after.length;
-  const body = elideFaultFreeMoments(blocks, room).flatMap((block) =>
-    'left' in block ? `${' '.repeat(margin)}${leftOutSentence(block.left)}` : block.lines,
+  const availableLines = (maxLines ?? Number.POSITIVE_INFINITY) - before.length - after.length;
+  const body = elideFaultFreeMoments(blocks, availableLines).flatMap((block) =>
+    'left' in block ? `${' '.repeat(margin)}${omittedSentence(block.left)}` : block.lines,
   );
   return `${[...before, ...body, ...after].join('\n')}\n`;
 }
 
 /** The story of a run or replay as its opening, paragraphs and ending, before layout. */
-export function storyParts(source: TraceSource, format = truncatedData): StoryParts {
+export function storyParts(source: TraceSource, format = truncatedFormat): StoryParts {
   const moments = momentsOf(source, format);
   const loopsFrom = 'about' in source ? source.about?.loopsFrom : undefined;
   const repeated = loopsFrom === undefined ? undefined : source.trace[loopsFrom];
@@ -167,10 +170,10 @@ function isFault({ decision }: TraceEntry): boolean {
 }
 
 /** The moments of a trace, each with its description. Throws a UserError for a run without a trace. */
-export function momentsOf(source: TraceSource, format = truncatedData): readonly Moment[] {
+export function momentsOf(source: TraceSource, format = truncatedFormat): readonly Moment[] {
   requireTrace(source);
   const { trace, start } = source;
-  const tracked = timersAndDisks(start);
+  const tracker = timersAndDisks(start);
   const groups: TraceEntry[][] = [];
   for (const entry of trace) {
     const last = groups.at(-1);
@@ -182,7 +185,7 @@ export function momentsOf(source: TraceSource, format = truncatedData): readonly
     return {
       when: atUs === undefined ? `${index + 1}.` : `${ms(atUs / 1000)} ms`,
       entries,
-      sentences: actsOf(entries, tracked, format).map(actSentence),
+      sentences: actsOf(entries, tracker, format).map(actSentence),
     };
   });
 }
@@ -275,15 +278,15 @@ function createWrapper(width: number) {
   return (sentence: string, when: string, margin: number): readonly string[] => {
     const lines: string[] = [];
     let line = when === '' && margin === 0 ? '' : `${when}  `;
-    let empty = true;
+    let isLineEmpty = true;
     for (const word of sentence.split(' ')) {
-      if (!empty && line.length + 1 + word.length > width) {
+      if (!isLineEmpty && line.length + 1 + word.length > width) {
         lines.push(line);
         line = ' '.repeat(margin);
-        empty = true;
+        isLineEmpty = true;
       }
-      line += empty ? word : ` ${word}`;
-      empty = false;
+      line += isLineEmpty ? word : ` ${word}`;
+      isLineEmpty = false;
     }
     lines.push(line);
     return lines;

@@ -13,14 +13,14 @@ export interface DataFormat {
   readonly record: (record: unknown) => string;
 }
 
-const formatWithin = (maxLength: number): DataFormat => ({
+const createFormat = (maxLength: number): DataFormat => ({
   message: ({ type, ...payload }) => withPayload(type, payload, maxLength),
   record: (record) => describeRecord(record, maxLength),
 });
 
-export const truncatedData = formatWithin(72);
-export const wholeData = formatWithin(Number.POSITIVE_INFINITY);
-export const { message: formatMessage, record: formatRecord } = truncatedData;
+export const truncatedFormat = createFormat(72);
+export const fullFormat = createFormat(Number.POSITIVE_INFINITY);
+export const { message: formatMessage, record: formatRecord } = truncatedFormat;
 
 function describeRecord(record: unknown, maxLength: number): string {
   if (typeof record !== 'object' || record === null) return formatPayloadValue(record);
@@ -37,10 +37,10 @@ export function formatMark(name: string, data: unknown): string {
   if (data === undefined) return name;
   if (typeof data !== 'object' || data === null) return `${name}: ${formatPayloadValue(data)}`;
   const entries = Object.entries(data);
-  const [only] = entries;
+  const [first] = entries;
   // Omit the name of a single field, which would be redundant, as in `decided (decision commit)`.
-  const single = entries.length === 1 && only !== undefined && typeof only[1] !== 'boolean';
-  return `${name}: ${single ? formatPayloadValue(only[1]) : formatFields(data)}`;
+  const isSingle = entries.length === 1 && first !== undefined && typeof first[1] !== 'boolean';
+  return `${name}: ${isSingle ? formatPayloadValue(first[1]) : formatFields(data)}`;
 }
 
 /** Milliseconds without trailing zeros: 10, 12.5, 0.125. */
@@ -49,8 +49,8 @@ export function ms(value: number): string {
 }
 
 function withPayload(name: string, payload: object, maxLength: number): string {
-  const words = formatFields(payload);
-  return words === '' ? name : `${name} (${truncateText(words, maxLength)})`;
+  const fields = formatFields(payload);
+  return fields === '' ? name : `${name} (${truncateText(fields, maxLength)})`;
 }
 
 /** The text, truncated with an ellipsis if it is too long. */
@@ -77,7 +77,7 @@ export function formatPayloadValue(value: unknown): string {
 }
 
 /** The display name of a timer, such as `electionTimeout`, `retry timer` or `100 ms timer`. */
-export function formatTimer(delay: string, many = false): string {
-  const named = /time-?out|timer/i.test(delay) ? delay : `${delay} timer`;
-  return many ? `${named}s` : named;
+export function formatTimer(delay: string, isPlural = false): string {
+  const name = /time-?out|timer/i.test(delay) ? delay : `${delay} timer`;
+  return isPlural ? `${name}s` : name;
 }

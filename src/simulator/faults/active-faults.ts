@@ -80,9 +80,9 @@ export class ActiveFaults {
   endWithProcesses(node: NodeId): void {
     for (const occurrence of this.all()) {
       const { fault } = occurrence;
-      const isOfProcesses =
+      const isProcessFault =
         fault.fault === 'pause' || (fault.fault === 'slow' && fault.untilCrash === true);
-      if (isOfProcesses && fault.node === node) this.end(occurrence);
+      if (isProcessFault && fault.node === node) this.end(occurrence);
     }
   }
 

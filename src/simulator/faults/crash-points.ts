@@ -65,7 +65,7 @@ export interface CountdownResult {
 export function findCrashPoint(countdown: CrashCountdown, step: DryRun): CountdownResult {
   const { point } = countdown;
   let { remaining, awaitsDurable } = countdown;
-  const counted = (position?: CrashPosition): CountdownResult => ({
+  const advance = (position?: CrashPosition): CountdownResult => ({
     position,
     next: { point, remaining, awaitsDurable },
   });
@@ -76,33 +76,35 @@ export function findCrashPoint(countdown: CrashCountdown, step: DryRun): Countdo
       // The write failed, so the crash point after this record is never reached.
       if (type === 'failed' && awaitsDurable === 0) remaining = Number.POSITIVE_INFINITY;
     }
-    if (awaitsDurable > 0 || remaining === Number.POSITIVE_INFINITY) return counted();
+    if (awaitsDurable > 0 || remaining === Number.POSITIVE_INFINITY) return advance();
     // A crash "after" a forced write happens once the record is durable, but before the effects that waited for it.
-    return counted(beforeEffects(step));
+    return advance(beforeEffects(step));
   }
   if (countsHandledEvent(point, step) && --remaining === 0) {
-    if (point.moment === 'after') return counted({ when: 'afterStep' });
-    return counted(step.isImmediate === true ? beforeEffects(step) : { when: 'beforeStep' });
+    if (point.moment === 'after') return advance({ when: 'afterStep' });
+    return advance(step.isImmediate === true ? beforeEffects(step) : { when: 'beforeStep' });
   }
-  let done = 0;
+  let effectCount = 0;
   let { writesInProgress } = step;
   for (const effect of step.effects) {
     if (effect.type === 'durable' || effect.type === 'failed') writesInProgress--;
     else if (isForced(effect)) writesInProgress++;
     if (pointName(effect) === undefined) continue;
     if (isNamed(point, effect) && --remaining === 0) {
-      if (point.moment === 'before') return counted({ when: 'within', crashAfter: done });
+      if (point.moment === 'before') return advance({ when: 'within', crashAfter: effectCount });
       if (isForced(effect)) {
         awaitsDurable = writesInProgress;
-        return counted();
+        return advance();
       }
-      return counted(
-        done + 1 < step.points ? { when: 'within', crashAfter: done + 1 } : { when: 'afterStep' },
+      return advance(
+        effectCount + 1 < step.points
+          ? { when: 'within', crashAfter: effectCount + 1 }
+          : { when: 'afterStep' },
       );
     }
-    done++;
+    effectCount++;
   }
-  return counted();
+  return advance();
 }
 
 /** The position before the first send or write of a step. */
@@ -134,28 +136,28 @@ export interface DueCrash {
 
 /**
  * Finds the first crash that is due in a step, and returns it with the remaining planned crashes. Their countdowns
- * advance by the effects before that crash; crashes with the same crash point happen together. `tried` dry-runs the
+ * advance by the effects before that crash; crashes with the same crash point happen together. `runStep` dry-runs the
  * step up to a given number of sends and writes.
  */
 export function firstCrashIn(
   crashes: readonly PlannedCrash[],
-  tried: (crashAfter: number | undefined) => Pick<DryRun, 'effects' | 'points'>,
-  about: Omit<DryRun, 'effects' | 'points'>,
+  runStep: (crashAfter: number | undefined) => Pick<DryRun, 'effects' | 'points'>,
+  stepInfo: Omit<DryRun, 'effects' | 'points'>,
 ): { readonly due: DueCrash | undefined; readonly left: readonly PlannedCrash[] } {
   const dryRun = (crashAfter: number | undefined): DryRun => {
-    const { effects, points } = tried(crashAfter);
-    const { received, isDecision, isImmediate = false, writesInProgress } = about;
+    const { effects, points } = runStep(crashAfter);
+    const { received, isDecision, isImmediate = false, writesInProgress } = stepInfo;
     return { received, isDecision, isImmediate, writesInProgress, effects, points };
   };
-  const whole: DryRun = dryRun(undefined);
+  const fullStep: DryRun = dryRun(undefined);
   let due: DueCrash | undefined;
   for (const { fault, countdown } of crashes) {
-    const { position } = findCrashPoint(countdown, whole);
+    const { position } = findCrashPoint(countdown, fullStep);
     if (position === undefined) continue;
     if (due === undefined || positionRank(position) < positionRank(due.position))
       due = { fault, position };
   }
-  const counted = (list: readonly PlannedCrash[], step: DryRun): readonly PlannedCrash[] => {
+  const advanceAll = (list: readonly PlannedCrash[], step: DryRun): readonly PlannedCrash[] => {
     const left: PlannedCrash[] = [];
     for (const { fault, countdown } of list) {
       const { position, next } = findCrashPoint(countdown, step);
@@ -163,16 +165,16 @@ export function firstCrashIn(
     }
     return left;
   };
-  if (due === undefined) return { due, left: counted(crashes, whole) };
+  if (due === undefined) return { due, left: advanceAll(crashes, fullStep) };
   const { position, fault } = due;
   const others = crashes.filter((crash) => crash.fault !== fault);
   switch (position.when) {
     case 'beforeStep':
       return { due, left: others };
     case 'within':
-      return { due, left: counted(others, dryRun(position.crashAfter)) };
+      return { due, left: advanceAll(others, dryRun(position.crashAfter)) };
     case 'afterStep':
-      return { due, left: counted(others, whole) };
+      return { due, left: advanceAll(others, fullStep) };
   }
 }
 

@@ -10,7 +10,7 @@ export function failingNodes(instance: Instance): readonly NodeId[] {
   const { boundary } = instance.system;
   if (boundary === undefined) return ids;
   const { state } = initialState(instance);
-  const isWithin = (node: NodeId): boolean => {
+  const isWithinBoundary = (node: NodeId): boolean => {
     const crashed = viewOf(instance, apply(instance, state, { type: 'crash', node }).state);
     try {
       return boundary(crashed);
@@ -20,5 +20,5 @@ export function failingNodes(instance: Instance): readonly NodeId[] {
       return true;
     }
   };
-  return ids.filter(isWithin);
+  return ids.filter(isWithinBoundary);
 }

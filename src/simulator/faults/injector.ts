@@ -52,9 +52,9 @@ export class Injector {
   readonly #streams: Streams;
   readonly #timeline: Timeline;
   /** The clock-strobe faults whose clocks are currently shifted forward. */
-  readonly #turned = new Set<Occurrence>();
+  readonly #shiftedClocks = new Set<Occurrence>();
   /** Restarts that a process triggers with a mark. */
-  readonly #asked: RestartFault[] = [];
+  readonly #restartsOnMark: RestartFault[] = [];
   #isHealed = false;
 
   constructor(instance: Instance, active: ActiveFaults, streams: Streams, timeline: Timeline) {
@@ -66,14 +66,14 @@ export class Injector {
 
   /** Schedules the faults that have a time. Returns the others: crashes at a point of their node. */
   plan(schedule: Schedule): readonly CrashFault[] {
-    const atPoints: CrashFault[] = [];
+    const pointCrashes: CrashFault[] = [];
     for (const fault of schedule) {
       if (fault.fault === 'crash' && fault.point !== undefined) {
-        atPoints.push(fault);
+        pointCrashes.push(fault);
         continue;
       }
       if (fault.fault === 'restart' && fault.mark !== undefined) {
-        this.#asked.push(fault);
+        this.#restartsOnMark.push(fault);
         continue;
       }
       const { times = 1, everyMs = 0 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
@@ -87,12 +87,12 @@ export class Injector {
         this.#timeline.schedule({ at: until, kind: 'fault', occurrence, moment: 'end' });
       }
     }
-    return atPoints;
+    return pointCrashes;
   }
 
   /** Handles a mark that a process has emitted. */
-  marked(name: string): void {
-    for (const fault of this.#asked) {
+  onMark(name: string): void {
+    for (const fault of this.#restartsOnMark) {
       if (fault.mark !== name) continue;
       const { now } = this.#timeline;
       const occurrence: Occurrence<Fault> = { fault };
@@ -106,7 +106,7 @@ export class Injector {
    * Starts or ends a fault. Execute each action before taking the next, because later ones depend on it. `view`
    * returns the current state, for partitions that depend on it.
    */
-  *happen({ occurrence, moment, at }: PendingFault, view: () => View): Actions {
+  *handle({ occurrence, moment, at }: PendingFault, view: () => View): Actions {
     if (this.#isHealed) return;
     const { fault } = occurrence;
     if (fault.fault === 'crash') {
@@ -124,7 +124,7 @@ export class Injector {
       if (moment === 'begin') yield* this.#begin(lasting, at, view);
       else if (this.#active.isActive(lasting)) {
         if (moment === 'end') yield* this.#end(lasting);
-        else yield* this.#turn(lasting, at);
+        else yield* this.#toggleStrobe(lasting, at);
       }
     }
   }
@@ -134,8 +134,13 @@ export class Injector {
     const node = currentLeader(this.#instance, view());
     if (node !== undefined) yield { type: 'crash', fault: { ...fault, node } };
     else {
-      const later = at + toMicroseconds(1);
-      this.#timeline.schedule({ at: later, kind: 'fault', occurrence: { fault }, moment: 'begin' });
+      const retryAt = at + toMicroseconds(1);
+      this.#timeline.schedule({
+        at: retryAt,
+        kind: 'fault',
+        occurrence: { fault },
+        moment: 'begin',
+      });
     }
   }
 
@@ -153,9 +158,9 @@ export class Injector {
       default:
         this.#active.begin(occurrence, 'links' in fault ? fault.links : undefined);
     }
-    yield* this.#wrongClock(fault, 1);
+    yield* this.#applyClockFault(fault, 1);
     yield* diskSpeedChange(fault, 1);
-    if (fault.fault === 'clock-strobe') yield* this.#turn(occurrence, at);
+    if (fault.fault === 'clock-strobe') yield* this.#toggleStrobe(occurrence, at);
   }
 
   *#end(occurrence: Occurrence): Actions {
@@ -163,7 +168,7 @@ export class Injector {
     const links = this.#active.end(occurrence);
     switch (fault.fault) {
       case 'partition':
-        return yield* this.#mend(links);
+        return yield* this.#healLinks(links);
       case 'hold':
         yield { type: 'release' };
         return;
@@ -175,10 +180,10 @@ export class Injector {
         yield { type: 'repair', node: fault.node };
         return;
       case 'clock-strobe':
-        if (this.#turned.delete(occurrence)) yield clockJump(fault.node, -fault.byMs);
+        if (this.#shiftedClocks.delete(occurrence)) yield clockJump(fault.node, -fault.byMs);
         return;
       default:
-        yield* this.#wrongClock(fault, -1);
+        yield* this.#applyClockFault(fault, -1);
         yield* diskSpeedChange(fault, -1);
     }
   }
@@ -191,12 +196,12 @@ export class Injector {
   }
 
   /** Heals a partition on these links. Links that another partition also cuts stay cut. */
-  *#mend(links: LinkList): Actions {
-    const mended = links.filter(([from, to]) => !this.#active.isCut(from, to));
-    if (mended.length > 0) yield { type: 'apply', decision: { type: 'mend', links: mended } };
+  *#healLinks(links: LinkList): Actions {
+    const healed = links.filter(([from, to]) => !this.#active.isCut(from, to));
+    if (healed.length > 0) yield { type: 'apply', decision: { type: 'mend', links: healed } };
   }
 
-  *#wrongClock(fault: LastingFault, sign: 1 | -1): Actions {
+  *#applyClockFault(fault: LastingFault, sign: 1 | -1): Actions {
     if (fault.fault === 'clock-jump') yield clockJump(fault.node, sign * fault.byMs);
     if (fault.fault !== 'clock-drift' && fault.fault !== 'clock-offset') return;
     const { rate, offsetMs } = this.#active.node(fault.node);
@@ -211,11 +216,11 @@ export class Injector {
   }
 
   /** Toggles a clock-strobe fault: the clock jumps forward, and back again after its period. */
-  *#turn(occurrence: Occurrence, at: number): Actions {
+  *#toggleStrobe(occurrence: Occurrence, at: number): Actions {
     const { fault } = occurrence;
     if (fault.fault !== 'clock-strobe') return;
-    const isBack = this.#turned.delete(occurrence);
-    if (!isBack) this.#turned.add(occurrence);
+    const isBack = this.#shiftedClocks.delete(occurrence);
+    if (!isBack) this.#shiftedClocks.add(occurrence);
     yield clockJump(fault.node, isBack ? -fault.byMs : fault.byMs);
     const next = at + toMicroseconds(fault.periodMs);
     this.#timeline.schedule({ at: next, kind: 'fault', occurrence, moment: 'turn' });
@@ -230,7 +235,7 @@ export class Injector {
         if (isCore(fault.node)) yield* this.#end(occurrence);
       } else if (nodes !== undefined && (fault.fault === 'partition' || fault.fault === 'hold')) {
         const ended = this.#active.endOn(occurrence, (from, to) => isCore(from) && isCore(to));
-        if (fault.fault === 'partition') yield* this.#mend(ended);
+        if (fault.fault === 'partition') yield* this.#healLinks(ended);
         else yield { type: 'release' };
       } else yield* this.#end(occurrence);
     }

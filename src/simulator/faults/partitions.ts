@@ -15,16 +15,17 @@ export interface SelectionContext {
 /** Validates a link selection, independently of any system. Returns the end of an error message, or undefined. */
 export function linkChoiceError(choice: LinkChoice): string | undefined {
   const { groups, links, shape, direction, nodes } = choice;
-  const given = [groups, links, shape].filter((one) => one !== undefined).length;
-  if (given !== 1) return 'give exactly one of groups, links and shape';
+  const selectorCount = [groups, links, shape].filter((one) => one !== undefined).length;
+  if (selectorCount !== 1) return 'give exactly one of groups, links and shape';
   if (direction !== undefined && groups === undefined) return 'direction requires groups';
   if (nodes !== undefined && shape === undefined) return 'nodes requires shape';
   if (shape === 'primaries' && nodes !== undefined)
     return 'primaries are determined at run time; remove nodes';
-  const grouped = firstDuplicate(groups?.flat());
-  if (grouped !== undefined) return `node ${grouped} is in two groups; groups must not overlap`;
-  const shaped = firstDuplicate(nodes);
-  return shaped === undefined ? undefined : `nodes names ${shaped} twice`;
+  const duplicateInGroups = firstDuplicate(groups?.flat());
+  if (duplicateInGroups !== undefined)
+    return `node ${duplicateInGroups} is in two groups; groups must not overlap`;
+  const duplicateInNodes = firstDuplicate(nodes);
+  return duplicateInNodes === undefined ? undefined : `nodes names ${duplicateInNodes} twice`;
 }
 
 function firstDuplicate(ids: readonly NodeId[] = []): NodeId | undefined {
@@ -35,19 +36,19 @@ function firstDuplicate(ids: readonly NodeId[] = []): NodeId | undefined {
 export function chosenLinks(
   instance: Instance,
   choice: LinkChoice,
-  moment: SelectionContext,
+  context: SelectionContext,
 ): LinkList {
   const { groups, links, shape, direction } = choice;
   if (links !== undefined) return links;
   if (groups !== undefined) return linksBetweenGroups(instance, groups, direction);
   if (shape === undefined) throw new Error('invariant broken: no links are chosen');
   if (shape === 'primaries') {
-    const primaries: readonly NodeId[] = instance.system.primaries?.(moment.view()) ?? [];
+    const primaries: readonly NodeId[] = instance.system.primaries?.(context.view()) ?? [];
     for (const id of primaries) instance.node(id);
     return linksWhere(instance, (a, b) => primaries.includes(a) || primaries.includes(b));
   }
   const ids = instance.nodes.map(({ id }) => id);
-  return linksOfShape(instance, shape, choice.nodes ?? shuffled(ids, moment.draw));
+  return linksOfShape(instance, shape, choice.nodes ?? shuffled(ids, context.draw));
 }
 
 /** The links between nodes in different groups. Nodes in no group form one more group. */
@@ -69,36 +70,39 @@ function linksOfShape(
   shape: PartitionShape,
   order: readonly NodeId[],
 ): LinkList {
-  const place = (id: NodeId): number => order.indexOf(id);
-  const concerned = (cut: (a: number, b: number) => boolean): LinkList =>
-    linksWhere(instance, (a, b) => place(a) >= 0 && place(b) >= 0 && cut(place(a), place(b)));
+  const indexOf = (id: NodeId): number => order.indexOf(id);
+  const linksByIndex = (isCut: (a: number, b: number) => boolean): LinkList =>
+    linksWhere(
+      instance,
+      (a, b) => indexOf(a) >= 0 && indexOf(b) >= 0 && isCut(indexOf(a), indexOf(b)),
+    );
   const count = order.length;
   switch (shape) {
     case 'isolate-one':
-      return concerned((a, b) => a === 0 || b === 0);
+      return linksByIndex((a, b) => a === 0 || b === 0);
     case 'halves': {
       const half = Math.floor(count / 2);
-      return concerned((a, b) => a < half !== b < half);
+      return linksByIndex((a, b) => a < half !== b < half);
     }
     case 'bridge': {
       const half = Math.floor((count - 1) / 2);
-      return concerned((a, b) => a > 0 && b > 0 && a <= half !== b <= half);
+      return linksByIndex((a, b) => a > 0 && b > 0 && a <= half !== b <= half);
     }
     case 'majorities-ring': {
       // Each node receives from a majority: itself and its neighbours on the ring.
       const majority = Math.floor(count / 2) + 1;
       const before = Math.floor((majority - 1) / 2);
-      return concerned((from, to) => (from - to + before + count) % count >= majority);
+      return linksByIndex((from, to) => (from - to + before + count) % count >= majority);
     }
     case 'primaries':
       throw new Error('invariant broken: primaries have no order');
   }
 }
 
-function linksWhere(instance: Instance, cut: (from: NodeId, to: NodeId) => boolean): LinkList {
+function linksWhere(instance: Instance, isCut: (from: NodeId, to: NodeId) => boolean): LinkList {
   const links: LinkList[number][] = [];
   for (const { id: from } of instance.nodes)
     for (const { id: to } of instance.nodes)
-      if (from !== to && cut(from, to)) links.push([from, to]);
+      if (from !== to && isCut(from, to)) links.push([from, to]);
   return links;
 }

@@ -156,10 +156,10 @@ export const presets: Readonly<Record<string, Preset>> = {
       'one clock has an offset, one drifts by up to 10 %, one jumps, one jumps forwards and back',
     make: (instance, seed) => {
       const { draw, node } = presetRandom(instance, seed, 'clocks');
-      const either = (value: number): number => roundMs(draw() < 0.5 ? value : -value);
+      const randomSign = (value: number): number => roundMs(draw() < 0.5 ? value : -value);
       const forMs = 1000;
       return [
-        { fault: 'clock-offset', node: node(), byMs: either(1000 * draw()), atMs: 0, forMs },
+        { fault: 'clock-offset', node: node(), byMs: randomSign(1000 * draw()), atMs: 0, forMs },
         {
           fault: 'clock-drift',
           node: node(),
@@ -170,13 +170,13 @@ export const presets: Readonly<Record<string, Preset>> = {
         {
           fault: 'clock-jump',
           node: node(),
-          byMs: either(200 * draw()),
+          byMs: randomSign(200 * draw()),
           atMs: roundMs(200 * draw()),
         },
         {
           fault: 'clock-strobe',
           node: node(),
-          byMs: either(100 * draw()),
+          byMs: randomSign(100 * draw()),
           periodMs: roundMs(5 + 50 * draw()),
           atMs: 0,
           forMs,
@@ -210,11 +210,11 @@ export const presets: Readonly<Record<string, Preset>> = {
     description: 'a random node crashes in the first 100 ms and cannot read its disk for a while',
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'read-error');
-      const broken = node();
+      const unreadableNode = node();
       const { atMs, forMs } = soon();
       return [
-        { fault: 'crash', node: broken, atMs, forMs: roundMs(forMs / 2) },
-        { fault: 'read-error', node: broken, atMs, forMs },
+        { fault: 'crash', node: unreadableNode, atMs, forMs: roundMs(forMs / 2) },
+        { fault: 'read-error', node: unreadableNode, atMs, forMs },
       ];
     },
   },
@@ -223,11 +223,11 @@ export const presets: Readonly<Record<string, Preset>> = {
     isBeyond: true,
     make: (instance, seed) => {
       const { node, soon } = presetRandom(instance, seed, 'lost-force');
-      const lying = node();
+      const lyingNode = node();
       const { atMs, forMs } = soon();
       return [
-        { fault: 'lost-force', node: lying, atMs: 0, forMs: atMs },
-        { fault: 'crash', node: lying, atMs, forMs, tail: 'lost' },
+        { fault: 'lost-force', node: lyingNode, atMs: 0, forMs: atMs },
+        { fault: 'crash', node: lyingNode, atMs, forMs, tail: 'lost' },
       ];
     },
   },
@@ -282,8 +282,8 @@ export function presetSchedule(instance: Instance, name: string, seed: Seed): Sc
   // A crash of a node that cannot fail is moved to another node, if there is one.
   return schedule.flatMap((fault): Schedule => {
     if (fault.fault !== 'crash' || failing.includes(fault.node)) return [fault];
-    const place = instance.nodes.findIndex(({ id }) => id === fault.node);
-    const node = failing[place % failing.length];
+    const index = instance.nodes.findIndex(({ id }) => id === fault.node);
+    const node = failing[index % failing.length];
     return node === undefined ? [] : [{ ...fault, node }];
   });
 }
@@ -320,13 +320,13 @@ function swizzle(instance: Instance, seed: Seed): Schedule {
   const { draw } = presetRandom(instance, seed, 'swizzle-clog');
   const ids = instance.nodes.map(({ id }) => id);
   const clogged = shuffled(ids, draw).slice(0, Math.ceil(ids.length / 2));
-  const back = shuffled(clogged, draw);
+  const unclogOrder = shuffled(clogged, draw);
   const beginsMs = roundMs(100 * draw());
   const stepMs = roundMs(5 + 25 * draw());
   const heldMs = roundMs(20 + 200 * draw());
-  return clogged.map((id, place): Fault => {
-    const atMs = roundMs(beginsMs + place * stepMs);
-    const untilMs = beginsMs + clogged.length * stepMs + heldMs + back.indexOf(id) * stepMs;
+  return clogged.map((id, index): Fault => {
+    const atMs = roundMs(beginsMs + index * stepMs);
+    const untilMs = beginsMs + clogged.length * stepMs + heldMs + unclogOrder.indexOf(id) * stepMs;
     return { fault: 'hold', groups: [[id]], atMs, forMs: roundMs(untilMs - atMs) };
   });
 }
@@ -336,11 +336,11 @@ function presetRandom(instance: Instance, seed: Seed, preset: string) {
   const draw = (): number => streams.draw('preset', preset);
   const node = (): string => instance.nodes[Math.floor(draw() * instance.nodes.length)]?.id ?? '';
   /** Draws a fault period that starts within the first 100 ms and lasts for up to 550 ms. */
-  const soon = (): Required<Pick<Span, 'atMs' | 'forMs'>> => ({
+  const drawEarlySpan = (): Required<Pick<Span, 'atMs' | 'forMs'>> => ({
     atMs: roundMs(100 * draw()),
     forMs: roundMs(50 + 500 * draw()),
   });
-  return { draw, node, soon };
+  return { draw, node, soon: drawEarlySpan };
 }
 
 /** Rounds to a tenth of a millisecond, because people read schedules. */

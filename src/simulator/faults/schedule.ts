@@ -45,11 +45,11 @@ export function validateFaults(faults: unknown, source?: string): asserts faults
   const prefix = source === undefined ? '' : `${source}: `;
   validateSchema(faultListSchema, faults, source ?? 'the faults');
   for (const [index, fault] of (faults as Schedule).entries()) {
-    const what = `${prefix}${faultLabel(fault, index)}`;
-    validateSchema(faultSchema, fault, what);
+    const label = `${prefix}${faultLabel(fault, index)}`;
+    validateSchema(faultSchema, fault, label);
     const { problem }: CatalogueEntry<never> = catalogue[fault.fault];
     const message = problem?.(fault as never) ?? repeatError(fault);
-    if (message !== undefined) throw new UserError(`${what}: ${message}`);
+    if (message !== undefined) throw new UserError(`${label}: ${message}`);
   }
 }
 

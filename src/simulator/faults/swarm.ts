@@ -79,13 +79,13 @@ const faultPhaseMs = (random: ProfileRandom): number =>
 
 export function profileSettings(instance: Instance, seed: Seed): Omit<Profile, 'faults'> {
   const random = profileRandom(validateSeed(seed));
-  const isTimely = instance.timing !== 'asynchronous';
+  const hasTimingBounds = instance.timing !== 'asynchronous';
   // Scale the delays down if the system assumes bounded delays.
-  const delayScale = isTimely ? 0.1 : 1;
+  const delayScale = hasTimingBounds ? 0.1 : 1;
   return {
     latency: drawDistribution(random, 'latency', 40 * delayScale, 10 * delayScale),
     forceLatency: drawDistribution(random, 'disk', 30 * delayScale, 5 * delayScale),
-    links: random.happens('bandwidth', isTimely ? 0 : 0.2)
+    links: random.happens('bandwidth', hasTimingBounds ? 0 : 0.2)
       ? [{ msPerByte: roundToTenThousandths(random.between('bandwidth', 0.0005, 0.05)) }]
       : [],
     horizonMs: faultPhaseMs(random) + recoveryMs(instance),
@@ -156,7 +156,7 @@ const allowedFaults = memoize((instance: Instance) => {
 function drawFaultPhase(instance: Instance, random: ProfileRandom, faultMs: number): Schedule {
   const { faultModel, allowed } = allowedFaults(instance);
   const { recovering } = faultModel;
-  const make = (feature: Feature, { atMs, forMs }: DrawnFields): Fault => {
+  const createFault = (feature: Feature, { atMs, forMs }: DrawnFields): Fault => {
     const node = (): string => pick(recovering, random.draw(feature));
     if (feature === 'crash point') return drawCrashPoint(node(), random, feature, forMs);
     if (feature === 'disk loss')
@@ -168,7 +168,9 @@ function drawFaultPhase(instance: Instance, random: ProfileRandom, faultMs: numb
   };
   return allowed
     .filter((feature) => random.happens(feature, 0.3))
-    .flatMap((feature) => drawSpans(random, feature, faultMs).map((span) => make(feature, span)));
+    .flatMap((feature) =>
+      drawSpans(random, feature, faultMs).map((span) => createFault(feature, span)),
+    );
 }
 
 /** Values for the fields of a fault, as the catalogue describes them. */
@@ -199,16 +201,16 @@ type DrawnFields = Required<Pick<Span, 'atMs' | 'forMs'>>;
 /** Draws one to three time periods for a kind of fault. They do not overlap, and each lasts at least 20 ms. */
 function drawSpans(random: ProfileRandom, kind: string, faultMs: number): readonly DrawnFields[] {
   const feature = `${kind} times`;
-  const wanted = 1 + Math.floor(random.draw(feature)() * 3);
+  const spanCount = 1 + Math.floor(random.draw(feature)() * 3);
   const found: DrawnFields[] = [];
-  let freeFrom = 0;
-  for (let i = 0; i < wanted && freeFrom < faultMs; i++) {
+  let nextFreeMs = 0;
+  for (let i = 0; i < spanCount && nextFreeMs < faultMs; i++) {
     const atMs = roundToTenths(
-      random.between(feature, freeFrom, freeFrom + (faultMs - freeFrom) / 2),
+      random.between(feature, nextFreeMs, nextFreeMs + (faultMs - nextFreeMs) / 2),
     );
     const forMs = roundToTenths(random.between(feature, 20, Math.max(40, faultMs / 2)));
     found.push({ atMs, forMs });
-    freeFrom = atMs + forMs + 20;
+    nextFreeMs = atMs + forMs + 20;
   }
   return found;
 }
@@ -220,8 +222,8 @@ function drawLinks(instance: Instance, random: ProfileRandom, feature: string) {
   const order = shuffled(ids, draw);
   const side = order.slice(0, 1 + Math.floor(draw() * (ids.length - 1)));
   const hasPrimaries = instance.system.primaries !== undefined;
-  const which = Math.floor(draw() * (hasPrimaries ? 6 : 5));
-  switch (which) {
+  const variant = Math.floor(draw() * (hasPrimaries ? 6 : 5));
+  switch (variant) {
     case 0:
       return { groups: [side] };
     case 1:
@@ -250,9 +252,9 @@ function drawCrashPoint(
   forMs: number,
 ): Fault {
   const draw = random.draw(feature);
-  const any = pick(['send', 'send', 'write', 'write', 'receive', 'decision'] as const, draw);
+  const eventKind = pick(['send', 'send', 'write', 'write', 'receive', 'decision'] as const, draw);
   const moment = draw() < 0.5 ? 'before' : 'after';
-  const point = { moment, nth: 1 + Math.floor(draw() * 6), any } as const;
+  const point = { moment, nth: 1 + Math.floor(draw() * 6), any: eventKind } as const;
   const tail = pick(['drawn', 'lost', 'kept', 'torn'] as const, draw);
   return { fault: 'crash', node, point, forMs, tail };
 }
@@ -260,8 +262,8 @@ function drawCrashPoint(
 /** Heals all nodes, or some of them if the system declares when it may be blocked. */
 function drawHeal(instance: Instance, random: ProfileRandom, atMs: number): Fault {
   const ids = instance.nodes.map(({ id }) => id);
-  const isWhole = instance.system.blocked === undefined || !random.happens('core', 0.25);
-  if (isWhole || ids.length < 2) return { fault: 'heal', atMs };
+  const healsAll = instance.system.blocked === undefined || !random.happens('core', 0.25);
+  if (healsAll || ids.length < 2) return { fault: 'heal', atMs };
   const draw = random.draw('core');
   const size = 1 + Math.floor(draw() * (ids.length - 1));
   const core = shuffled(ids, draw).slice(0, size);

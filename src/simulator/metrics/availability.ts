@@ -37,16 +37,16 @@ export class AvailabilityTracker {
     this.#limitUs = limitUs;
   }
 
-  asked(client: Address, type: string, now: number): OpenOperation {
+  addOperation(client: Address, type: string, now: number): OpenOperation {
     this.#advance(now);
     if (!this.#clients.has(client)) this.#clients.set(client, { late: 0, lateSince: 0, lateUs: 0 });
-    const open: OpenOperation = { client, type, arrivedAt: now };
-    this.#open.add(open);
-    return open;
+    const operation: OpenOperation = { client, type, arrivedAt: now };
+    this.#open.add(operation);
+    return operation;
   }
 
   /** The operations in progress; `late` marks the overdue ones. */
-  stillOpen(now: number): readonly (OpenOperation & { readonly late: boolean })[] {
+  openOperations(now: number): readonly (OpenOperation & { readonly late: boolean })[] {
     this.#advance(now);
     const late = Array.from(this.#late, (one) => mergeFields(one, { late: true }));
     return [...late, ...Array.from(this.#open, (one) => mergeFields(one, { late: false }))];
@@ -56,10 +56,10 @@ export class AvailabilityTracker {
   shares(now: number): { readonly everyClient: number; readonly someClient: number } | undefined {
     this.#advance(now);
     if (this.#clients.size === 0) return undefined;
-    const none = this.#timeByLate[this.#clients.size] ?? 0;
+    const noneServedUs = this.#timeByLate[this.#clients.size] ?? 0;
     return {
       everyClient: now === 0 ? 1 : (this.#timeByLate[0] ?? 0) / now,
-      someClient: now === 0 ? 1 : 1 - none / now,
+      someClient: now === 0 ? 1 : 1 - noneServedUs / now,
     };
   }
 
@@ -71,11 +71,11 @@ export class AvailabilityTracker {
   }
 
   /** Ends an operation, with or without a response. Returns whether it met the deadline. */
-  ended(open: OpenOperation, now: number): boolean {
+  ended(operation: OpenOperation, now: number): boolean {
     this.#advance(now);
-    if (this.#open.delete(open)) return true;
-    this.#late.delete(open);
-    const client = this.#client(open.client);
+    if (this.#open.delete(operation)) return true;
+    this.#late.delete(operation);
+    const client = this.#client(operation.client);
     if (--client.late === 0) {
       client.lateUs += now - client.lateSince;
       this.#lateClients--;
@@ -85,22 +85,22 @@ export class AvailabilityTracker {
 
   /** Advances time. Operations become overdue in order of arrival. */
   #advance(now: number): void {
-    for (const open of this.#open) {
-      const lateAt = open.arrivedAt + this.#limitUs;
+    for (const operation of this.#open) {
+      const lateAt = operation.arrivedAt + this.#limitUs;
       if (lateAt >= now) break;
-      this.#pass(lateAt);
-      this.#open.delete(open);
-      this.#late.add(open);
-      const client = this.#client(open.client);
+      this.#accumulateUntil(lateAt);
+      this.#open.delete(operation);
+      this.#late.add(operation);
+      const client = this.#client(operation.client);
       if (client.late++ === 0) {
         client.lateSince = lateAt;
         this.#lateClients++;
       }
     }
-    this.#pass(now);
+    this.#accumulateUntil(now);
   }
 
-  #pass(until: number): void {
+  #accumulateUntil(until: number): void {
     this.#timeByLate[this.#lateClients] =
       (this.#timeByLate[this.#lateClients] ?? 0) + until - this.#now;
     this.#now = until;

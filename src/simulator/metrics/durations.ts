@@ -12,7 +12,7 @@ export interface Histogram {
 }
 
 /** Returns the histogram for a metric name, such as `latency`, `latency of read` or `span inDoubt`. */
-export type Histograms = (of: string) => Histogram;
+export type Histograms = (name: string) => Histogram;
 
 /** Summary statistics of durations, in ms of virtual time. If the count is 0, the other fields are null. */
 export interface Durations {
@@ -72,12 +72,12 @@ export class DurationRecorder {
   durations(): Durations {
     const count = this.#count;
     const percentile = this.#histogram?.percentile;
-    const any = <T>(value: T): T | null => (count === 0 ? null : value);
+    const orNull = <T>(value: T): T | null => (count === 0 ? null : value);
     return {
       count,
-      meanMs: any(this.#sumUs / count / 1000),
-      minMs: any(this.#minUs / 1000),
-      maxMs: any(this.#maxUs / 1000),
+      meanMs: orNull(this.#sumUs / count / 1000),
+      minMs: orNull(this.#minUs / 1000),
+      maxMs: orNull(this.#maxUs / 1000),
       ...(percentile === undefined
         ? {}
         : { percentilesMs: count === 0 ? null : percentilesOf(percentile, this.#maxUs) }),

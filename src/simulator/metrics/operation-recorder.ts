@@ -21,22 +21,22 @@ class OperationGroup {
   /** Records queueing times. Present only for open-loop workloads, since otherwise no operation is queued. */
   #wait: DurationRecorder | undefined;
   readonly #histograms: Histograms | undefined;
-  readonly #of: string;
+  readonly #name: string;
 
-  constructor(histograms: Histograms | undefined, of: string) {
+  constructor(histograms: Histograms | undefined, histogramName: string) {
     this.#histograms = histograms;
-    this.#of = of;
-    this.latency = new DurationRecorder(histograms?.(`latency${of}`));
+    this.#name = histogramName;
+    this.latency = new DurationRecorder(histograms?.(`latency${histogramName}`));
   }
 
-  waited(us: number): void {
-    this.#wait ??= new DurationRecorder(this.#histograms?.(`wait${this.#of}`));
+  recordWait(us: number): void {
+    this.#wait ??= new DurationRecorder(this.#histograms?.(`wait${this.#name}`));
     this.#wait.record(us);
   }
 
   metrics(atUs: number): OperationMetrics {
     const { arrived, invoked, returned, inTime, degraded, attempts, errors, failed } = this;
-    const known = inTime + failed;
+    const decidedCount = inTime + failed;
     return {
       arrived,
       invoked,
@@ -48,7 +48,7 @@ class OperationGroup {
       throughputPerSecond: atUs === 0 ? null : returned / (atUs / 1e6),
       latency: this.latency.durations(),
       wait: this.#wait?.durations() ?? null,
-      availability: known === 0 ? null : inTime / known,
+      availability: decidedCount === 0 ? null : inTime / decidedCount,
     };
   }
 }
@@ -67,7 +67,7 @@ export class OperationRecorder {
   /** Operations in progress, by call name, or by process if they have none. */
   readonly #started = new Map<string, OpenOperation>();
   /** The calls that will be retried, so that their next failure does not count as their end. */
-  readonly #going = new Set<string>();
+  readonly #retrying = new Set<string>();
 
   constructor(answerWithinMs: number, histograms: Histograms | undefined) {
     this.#histograms = histograms;
@@ -82,7 +82,7 @@ export class OperationRecorder {
       line = new Fifo();
       this.#arrived.set(process, line);
     }
-    line.add(this.#asked(process, data, atUs));
+    line.add(this.#recordArrival(process, data, atUs));
   }
 
   invoked(process: Address, data: unknown, atUs: number): void {
@@ -91,58 +91,58 @@ export class OperationRecorder {
     if (before !== undefined && call !== undefined) return this.retried(process, data);
     // A process has at most one unnamed operation in progress: a new one abandons it.
     if (before !== undefined) this.#lost(before, atUs);
-    const arrived = this.starting === process ? this.#arrived.get(process)?.take() : undefined;
-    const open = arrived ?? this.#asked(process, data, atUs);
-    this.#started.set(call ?? process, open);
-    for (const group of this.#groupsOf(open)) {
+    const arrived = this.starting === process ? this.#arrived.get(process)?.dequeue() : undefined;
+    const operation = arrived ?? this.#recordArrival(process, data, atUs);
+    this.#started.set(call ?? process, operation);
+    for (const group of this.#groupsOf(operation)) {
       group.invoked++;
       group.attempts++;
-      if (arrived !== undefined) group.waited(atUs - arrived.arrivedAt);
+      if (arrived !== undefined) group.recordWait(atUs - arrived.arrivedAt);
     }
   }
 
   retried(process: Address, data: unknown): void {
-    const open = this.#started.get(callOf(data) ?? process);
-    if (open !== undefined) for (const group of this.#groupsOf(open)) group.attempts++;
+    const operation = this.#started.get(callOf(data) ?? process);
+    if (operation !== undefined) for (const group of this.#groupsOf(operation)) group.attempts++;
   }
 
   returned(process: Address, data: unknown, atUs: number): void {
-    const open = this.#ended(process, data);
-    if (open === undefined) return;
-    const inTime = this.#waiting.ended(open, atUs);
+    const operation = this.#ended(process, data);
+    if (operation === undefined) return;
+    const inTime = this.#waiting.ended(operation, atUs);
     const degraded = isDegraded(data);
-    for (const group of this.#groupsOf(open)) {
+    for (const group of this.#groupsOf(operation)) {
       group.returned++;
       if (degraded) group.degraded++;
       if (inTime) group.inTime++;
       else group.failed++;
-      group.latency.record(atUs - open.arrivedAt);
+      group.latency.record(atUs - operation.arrivedAt);
     }
   }
 
   failed(process: Address, data: unknown, atUs: number): void {
-    if (this.#going.delete(callOf(data) ?? '')) return;
-    const open = this.#ended(process, data);
-    if (open === undefined) return;
-    this.#lost(open, atUs);
-    for (const group of this.#groupsOf(open)) group.errors++;
+    if (this.#retrying.delete(callOf(data) ?? '')) return;
+    const operation = this.#ended(process, data);
+    if (operation === undefined) return;
+    this.#lost(operation, atUs);
+    for (const group of this.#groupsOf(operation)) group.errors++;
   }
 
-  goesOn(call: string): void {
-    this.#going.add(call);
+  willRetry(call: string): void {
+    this.#retrying.add(call);
   }
 
-  givenUp(call: string, atUs: number): void {
-    const open = this.#ended(call, { call });
-    if (open !== undefined) this.#lost(open, atUs);
+  abandoned(call: string, atUs: number): void {
+    const operation = this.#ended(call, { call });
+    if (operation !== undefined) this.#lost(operation, atUs);
   }
 
   /**
    * Returns the final operation metrics. `isOver`: no event is left, so pending operations will never get a response.
    */
   finish(atUs: number, isOver: boolean) {
-    for (const open of this.#waiting.stillOpen(atUs))
-      if (open.late || isOver) for (const group of this.#groupsOf(open)) group.failed++;
+    for (const operation of this.#waiting.openOperations(atUs))
+      if (operation.late || isOver) for (const group of this.#groupsOf(operation)) group.failed++;
     const shares = this.#waiting.shares(atUs);
     const operations = this.#all.metrics(atUs);
     const availability: Availability = {
@@ -163,22 +163,26 @@ export class OperationRecorder {
     return { operations, operationsByType, availability, clients };
   }
 
-  #asked(process: Address, data: unknown, atUs: number): OpenOperation {
-    const open = this.#waiting.asked(metricsAddress(process), operationType(data), atUs);
-    for (const group of this.#groupsOf(open)) group.arrived++;
-    return open;
+  #recordArrival(process: Address, data: unknown, atUs: number): OpenOperation {
+    const operation = this.#waiting.addOperation(
+      metricsAddress(process),
+      operationType(data),
+      atUs,
+    );
+    for (const group of this.#groupsOf(operation)) group.arrived++;
+    return operation;
   }
 
   #ended(process: Address, data: unknown): OpenOperation | undefined {
     const name = callOf(data) ?? process;
-    const open = this.#started.get(name);
+    const operation = this.#started.get(name);
     this.#started.delete(name);
-    return open;
+    return operation;
   }
 
-  #lost(open: OpenOperation, atUs: number): void {
-    this.#waiting.ended(open, atUs);
-    for (const group of this.#groupsOf(open)) group.failed++;
+  #lost(operation: OpenOperation, atUs: number): void {
+    this.#waiting.ended(operation, atUs);
+    for (const group of this.#groupsOf(operation)) group.failed++;
   }
 
   #groupsOf({ type, client }: OpenOperation): readonly OperationGroup[] {
@@ -189,10 +193,10 @@ export class OperationRecorder {
     ];
   }
 
-  #group(groups: Map<string, OperationGroup>, name: string, of: string): OperationGroup {
+  #group(groups: Map<string, OperationGroup>, name: string, histogramName: string): OperationGroup {
     let group = groups.get(name);
     if (group === undefined) {
-      group = new OperationGroup(this.#histograms, `${of} ${name}`);
+      group = new OperationGroup(this.#histograms, `${histogramName} ${name}`);
       groups.set(name, group);
     }
     return group;

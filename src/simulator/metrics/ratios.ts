@@ -10,8 +10,11 @@ export function withRatios(
 ): Metrics {
   const ratios: Record<string, number | null> = {};
   for (const [name, { of, per }] of Object.entries(declared)) {
-    const [above, below] = [metricAt(metrics, of, name), metricAt(metrics, per, name)];
-    ratios[name] = above === null || below === null || below === 0 ? null : above / below;
+    const [numerator, denominator] = [metricAt(metrics, of, name), metricAt(metrics, per, name)];
+    ratios[name] =
+      numerator === null || denominator === null || denominator === 0
+        ? null
+        : numerator / denominator;
   }
   return { ...metrics, ratios };
 }
@@ -22,17 +25,17 @@ const sparseGroups = ['messagesByType', 'marks'];
 function metricAt(metrics: Omit<Metrics, 'ratios'>, path: string, ratio: string): number | null {
   const [group = '', ...rest] = path.split('.');
   let value: unknown = metrics[group as keyof typeof metrics];
-  let known = Object.keys(metrics);
+  let names = Object.keys(metrics);
   let at = group;
   for (const name of rest) {
     if (typeof value !== 'object' || value === null) break;
-    known = Object.keys(value);
+    names = Object.keys(value);
     if (!Object.hasOwn(value, name) && sparseGroups.includes(at)) return 0;
     at = `${at}.${name}`;
     value = (value as Readonly<Record<string, unknown>>)[name];
   }
   if ((typeof value === 'number' || value === null) && at === path) return value;
   throw new UserError(
-    `ratio "${ratio}": ${JSON.stringify(path)} is not a metric of a run${suggestion(path.split('.').at(-1) ?? '', known)}`,
+    `ratio "${ratio}": ${JSON.stringify(path)} is not a metric of a run${suggestion(path.split('.').at(-1) ?? '', names)}`,
   );
 }

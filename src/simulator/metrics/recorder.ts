@@ -52,7 +52,7 @@ export class MetricsRecorder {
   readonly #marks = new Map<string, number>();
   readonly #isUp: boolean[];
   /** Node status changes since the last decision. They are discarded if the run ends with that decision. */
-  #turns: StatusChange[] = [];
+  #statusChanges: StatusChange[] = [];
   readonly #operations: OperationRecorder;
   readonly #spans: SpanRecorder;
   #events = 0;
@@ -79,7 +79,7 @@ export class MetricsRecorder {
 
   decided(atUs: number): void {
     this.#events++;
-    if (this.#turns.length > 0) this.#settle(atUs);
+    if (this.#statusChanges.length > 0) this.#applyStatusChanges(atUs);
   }
 
   effect(effect: Executed, node: number, atUs: number): void {
@@ -87,10 +87,10 @@ export class MetricsRecorder {
     switch (effect.type) {
       case 'send': {
         const bytes = this.#options.bytesOf(effect.envelope);
-        const ofType = this.#ofType(effect.envelope.message.type);
+        const typeCounts = this.#countsOfType(effect.envelope.message.type);
         const { messages } = this.#node(node);
-        ofType.sent++;
-        ofType.bytes += bytes;
+        typeCounts.sent++;
+        typeCounts.bytes += bytes;
         messages.sent++;
         messages.bytes += bytes;
         return;
@@ -113,17 +113,17 @@ export class MetricsRecorder {
   }
 
   delivered({ message, target }: RoutedEnvelope, duplicated: boolean): void {
-    const ofType = this.#ofType(message.type);
+    const typeCounts = this.#countsOfType(message.type);
     const { messages } = this.#node(target);
-    ofType.delivered++;
+    typeCounts.delivered++;
     messages.delivered++;
     if (!duplicated) return;
-    ofType.duplicated++;
+    typeCounts.duplicated++;
     messages.duplicated++;
   }
 
   dropped({ message, target }: RoutedEnvelope, cause: DropCause): void {
-    this.#ofType(message.type).dropped++;
+    this.#countsOfType(message.type).dropped++;
     this.#node(target).messages.dropped++;
     this.#drops[cause]++;
   }
@@ -153,26 +153,26 @@ export class MetricsRecorder {
 
   /** Announces that the call will be retried, so that the next `failed` mark does not end it. */
   willRetry(call: string): void {
-    this.#operations.goesOn(call);
+    this.#operations.willRetry(call);
   }
 
-  givenUp(call: string, atUs: number): void {
-    this.#operations.givenUp(call, atUs);
+  abandoned(call: string, atUs: number): void {
+    this.#operations.abandoned(call, atUs);
   }
 
   /** Records whether a node is up. Idempotent. */
   isUp(node: number, up: boolean, atUs: number): void {
     if (up === this.#isUp[node]) return;
     this.#isUp[node] = up;
-    this.#turns.push({ node, up, atUs });
+    this.#statusChanges.push({ node, up, atUs });
     this.#listener?.isUp?.(this.#idOf(node), up, atUs);
   }
 
   /** The metrics of the run up to `atUs`. `isOver` means that the event queue ran empty. */
   metrics(atUs: number, isOver: boolean): Omit<Metrics, 'ratios'> {
-    this.#settle(atUs);
-    const sum = (of: (node: NodeCounts) => number): number =>
-      this.#nodes.reduce((total, node) => total + of(node), 0);
+    this.#applyStatusChanges(atUs);
+    const sum = (select: (node: NodeCounts) => number): number =>
+      this.#nodes.reduce((total, node) => total + select(node), 0);
     return {
       events: this.#events,
       messages: {
@@ -206,14 +206,14 @@ export class MetricsRecorder {
     return this.#options.nodes[node] as NodeId;
   }
 
-  #settle(untilUs: number): void {
-    for (const { node, up, atUs } of this.#turns) {
+  #applyStatusChanges(untilUs: number): void {
+    for (const { node, up, atUs } of this.#statusChanges) {
       const counts = this.#node(node);
       if (atUs > untilUs) continue;
       if (counts.upSince !== undefined) counts.upUs += atUs - counts.upSince;
       counts.upSince = up ? atUs : undefined;
     }
-    this.#turns = [];
+    this.#statusChanges = [];
   }
 
   #mark(process: Address, name: string, data: unknown, atUs: number): void {
@@ -225,13 +225,13 @@ export class MetricsRecorder {
     this.#spans.mark(process, name, atUs);
   }
 
-  #ofType(type: string): MessageCounts {
-    let ofType = this.#byType.get(type);
-    if (ofType === undefined) {
-      ofType = noMessages();
-      this.#byType.set(type, ofType);
+  #countsOfType(type: string): MessageCounts {
+    let typeCounts = this.#byType.get(type);
+    if (typeCounts === undefined) {
+      typeCounts = noMessages();
+      this.#byType.set(type, typeCounts);
     }
-    return ofType;
+    return typeCounts;
   }
 
   #node(index: number): NodeCounts {

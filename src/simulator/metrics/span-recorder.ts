@@ -45,9 +45,9 @@ function applyMark(
 ): number | undefined {
   if (name === from && !open.has(process)) open.set(process, atUs);
   if (name !== to) return undefined;
-  const since = open.get(process);
+  const startedAt = open.get(process);
   open.delete(process);
-  return since;
+  return startedAt;
 }
 
 interface NamedSpan extends Span {
@@ -75,19 +75,19 @@ export class SpanRecorder {
 
   mark(process: Address, name: string, atUs: number): void {
     for (const span of this.#spans) {
-      const since = applyMark(span, span.open, process, name, atUs);
-      if (since !== undefined) recordDuration(span, process, atUs - since);
+      const startedAt = applyMark(span, span.open, process, name, atUs);
+      if (startedAt !== undefined) recordDuration(span, process, atUs - startedAt);
     }
   }
 
   finish(atUs: number): Record<string, SpanMetrics> {
     const metrics: Record<string, SpanMetrics> = {};
     for (const span of this.#spans) {
-      const openOf = new Map<Address, number>();
-      for (const [process, since] of span.open) {
-        recordDuration(span, process, atUs - since);
-        const lasting = metricsAddress(process);
-        openOf.set(lasting, (openOf.get(lasting) ?? 0) + 1);
+      const openCounts = new Map<Address, number>();
+      for (const [process, startedAt] of span.open) {
+        recordDuration(span, process, atUs - startedAt);
+        const address = metricsAddress(process);
+        openCounts.set(address, (openCounts.get(address) ?? 0) + 1);
       }
       metrics[span.name] = {
         ...span.all.durations(),
@@ -95,7 +95,7 @@ export class SpanRecorder {
         byProcess: Object.fromEntries(
           [...span.byProcess].map(([process, durations]) => [
             process,
-            mergeFields(durations.durations(), { open: openOf.get(process) ?? 0 }),
+            mergeFields(durations.durations(), { open: openCounts.get(process) ?? 0 }),
           ]),
         ),
       };
@@ -105,12 +105,12 @@ export class SpanRecorder {
 }
 
 function recordDuration({ all, byProcess }: NamedSpan, process: Address, us: number): void {
-  const lasting = metricsAddress(process);
-  let own = byProcess.get(lasting);
-  if (own === undefined) {
-    own = new DurationRecorder(undefined);
-    byProcess.set(lasting, own);
+  const address = metricsAddress(process);
+  let recorder = byProcess.get(address);
+  if (recorder === undefined) {
+    recorder = new DurationRecorder(undefined);
+    byProcess.set(address, recorder);
   }
   all.record(us);
-  own.record(us);
+  recorder.record(us);
 }

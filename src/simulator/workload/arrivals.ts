@@ -22,7 +22,7 @@ export function arrivalTimes(
 ): ArrivalTimes {
   const gap = (distribution: Distribution): number =>
     streams.duration('arrivals', owner, distribution);
-  const within = (next: () => number): ArrivalTimes => {
+  const limitToWindow = (next: () => number): ArrivalTimes => {
     return () => {
       const at = next();
       return at <= until ? at : undefined;
@@ -33,16 +33,16 @@ export function arrivalTimes(
     case 'constant': {
       let count = 0;
       // Computed from the start time, because a sum of rounded gaps would drift.
-      return within(() => from + toMicroseconds(arrivals.everyMs * ++count));
+      return limitToWindow(() => from + toMicroseconds(arrivals.everyMs * ++count));
     }
     case 'renewal':
-      return within(() => {
+      return limitToWindow(() => {
         at += gap(arrivals.gap);
         return at;
       });
     case 'poisson': {
       const distribution = gapDistribution(arrivals.perSecond);
-      return within(() => {
+      return limitToWindow(() => {
         at += gap(distribution);
         return at;
       });
@@ -81,23 +81,23 @@ function burstArrivals(
 ): ArrivalTimes {
   let at = from;
   let isOn = true;
-  let phaseEnds = from + streams.duration('phases', owner, on);
+  let phaseEndUs = from + streams.duration('phases', owner, on);
   return () => {
-    for (let idle = 0; at <= until; idle++) {
+    for (let idlePhases = 0; at <= until; idlePhases++) {
       const rate = isOn ? perSecond : offPerSecond;
       // A gap that extends beyond its phase is drawn again, which is valid because exponential gaps are memoryless.
       const next =
         rate === 0
           ? Number.POSITIVE_INFINITY
           : at + streams.duration('arrivals', owner, gapDistribution(rate));
-      if (next <= phaseEnds) {
+      if (next <= phaseEndUs) {
         at = next;
         return at <= until ? at : undefined;
       }
-      at = phaseEnds;
+      at = phaseEndUs;
       isOn = !isOn;
-      phaseEnds = at + streams.duration('phases', owner, isOn ? on : off);
-      if (idle > maxIdlePhases)
+      phaseEndUs = at + streams.duration('phases', owner, isOn ? on : off);
+      if (idlePhases > maxIdlePhases)
         throw new UserError(
           `nothing arrives in ${maxIdlePhases} phases of the bursts of loop ${owner}; lengthen the bursts or raise the rate`,
         );

@@ -11,7 +11,7 @@ export class Fifo<T> {
     this.#items.push(item);
   }
 
-  take(): T | undefined {
+  dequeue(): T | undefined {
     const item = this.#items[this.#head];
     if (this.#head < this.#items.length) this.#head++;
     // Frees the removed items in one step, once they make up most of the array.
@@ -22,7 +22,7 @@ export class Fifo<T> {
     return item;
   }
 
-  putBack(item: T): void {
+  pushFront(item: T): void {
     if (this.#head === 0) this.#items.unshift(item);
     else this.#items[--this.#head] = item;
   }

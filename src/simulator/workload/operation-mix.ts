@@ -18,15 +18,15 @@ export function drawOperation(
   streams: Streams,
 ): DrawnOperation {
   const { operation, fields } = drawByWeight(mix, owner, streams);
-  const drawn: Record<string, unknown> = mergeFields(operation, {});
+  const template: Record<string, unknown> = mergeFields(operation, {});
   const serials: string[] = [];
   for (const name of Object.keys(fields)) {
     const distribution = fields[name] as FieldDistribution;
     if (distribution.kind === 'serial') serials.push(name);
-    else drawn[name] = drawValue(distribution, () => streams.draw(`field ${name}`, owner));
+    else template[name] = drawValue(distribution, () => streams.draw(`field ${name}`, owner));
   }
   return (number) => {
-    const numbered: Record<string, unknown> = mergeFields(drawn, {});
+    const numbered: Record<string, unknown> = mergeFields(template, {});
     for (const name of serials) numbered[name] = serialOf(process, number);
     return numbered as unknown as EventObject;
   };
@@ -86,15 +86,16 @@ const maxTables = 16;
  */
 function zipfTable(keys: number, exponent: number): Float64Array {
   const name = `${keys} ${exponent}`;
-  const known = zipfTables.get(name);
-  if (known !== undefined) return known;
+  const cached = zipfTables.get(name);
+  if (cached !== undefined) return cached;
   const table = new Float64Array(keys);
-  let beyond = 0;
+  let cumulative = 0;
   for (let rank = keys; rank >= 1; rank--) {
-    table[rank - 1] = beyond;
-    beyond += rank ** -exponent;
+    table[rank - 1] = cumulative;
+    cumulative += rank ** -exponent;
   }
-  for (let index = 0; index < keys; index++) table[index] = 1 - (table[index] as number) / beyond;
+  for (let index = 0; index < keys; index++)
+    table[index] = 1 - (table[index] as number) / cumulative;
   if (zipfTables.size >= maxTables) zipfTables.clear();
   zipfTables.set(name, table);
   return table;

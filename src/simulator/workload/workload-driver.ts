@@ -34,12 +34,12 @@ import { type DrawnOperation, drawOperation } from './operation-mix.ts';
 
 /** An operation that the client is starting. */
 export interface StartedOperation {
-  readonly asking: QueuedOperation;
+  readonly queued: QueuedOperation;
   readonly attempt: number;
 }
 
 /** Whether a run needs a workload driver: it has load-generating loops, or operations with arrival times. */
-export function isDriven({ workload, operations = [] }: RunSettings): boolean {
+export function needsDriver({ workload, operations = [] }: RunSettings): boolean {
   return workload !== undefined || operations.some(({ atMs }) => atMs !== undefined);
 }
 
@@ -63,31 +63,31 @@ export class WorkloadDriver {
     this.#recorder = recorder;
     this.#untilUs = toMicroseconds(settings.horizonMs);
     for (const loop of clientLoops(instance, settings.workload ?? [])) {
-      const line = this.#lineOf(instance, loop.process);
-      if (loop.loop.loop === 'open') this.#beginStream(loop, loop.loop, line);
-      else this.#beginUsers(loop, loop.loop, line, settings.think);
+      const line = this.#queueOf(instance, loop.process);
+      if (loop.loop.loop === 'open') this.#startStream(loop, loop.loop, line);
+      else this.#startUsers(loop, loop.loop, line, settings.think);
     }
     const timed = (settings.operations ?? []).filter(({ atMs }) => atMs !== undefined);
     for (const process of new Set(timed.map((one) => one.process))) {
       const operations = timed.filter((one) => one.process === process);
-      const line = this.#lineOf(instance, process);
+      const line = this.#queueOf(instance, process);
       this.#plan({ kind: 'listed', line, operations, next: 0 });
     }
   }
 
   /** Handles an event of the workload. Returns the client at which an operation has arrived, if any. */
-  happen({ cause }: PendingWorkload): Pick<ClientQueue, 'node' | 'position'> | undefined {
+  handleEvent({ cause }: PendingWorkload): Pick<ClientQueue, 'node' | 'position'> | undefined {
     switch (cause.kind) {
       case 'stream': {
-        const drawn = this.#draw(cause);
-        this.#arrive(cause, drawn);
+        const template = this.#draw(cause);
+        this.#arrive(cause, template);
         this.#plan(cause);
         return cause.line;
       }
       case 'user': {
-        const drawn = cause.next ?? this.#draw(cause);
+        const template = cause.next ?? this.#draw(cause);
         cause.next = undefined;
-        this.#arrive(cause, drawn, cause);
+        this.#arrive(cause, template, cause);
         return cause.line;
       }
       case 'listed': {
@@ -99,7 +99,7 @@ export class WorkloadDriver {
       }
       case 'timeout':
         if (this.#scheduleRetry(cause.call)) return undefined;
-        this.#recorder.givenUp(cause.call.name, this.#timeline.now);
+        this.#recorder.abandoned(cause.call.name, this.#timeline.now);
         this.#end(cause.call);
         return undefined;
       case 'again': {
@@ -128,30 +128,34 @@ export class WorkloadDriver {
   first(process: Address): EventObject | undefined {
     const waiting = this.#lines.get(process)?.waiting;
     // A response may arrive while its retry is still queued.
-    while (waiting?.first?.call?.stage === 'over') waiting.take();
+    while (waiting?.first?.call?.stage === 'over') waiting.dequeue();
     return waiting?.first?.operation;
   }
 
   /** Takes the first waiting operation of the process, which the caller starts now. */
   begin(process: Address): StartedOperation | undefined {
-    const asking = this.#lines.get(process)?.waiting.take();
-    if (asking === undefined) return undefined;
-    const { call, watcher } = asking;
+    const queued = this.#lines.get(process)?.waiting.dequeue();
+    if (queued === undefined) return undefined;
+    const { call, watcher } = queued;
     if (call !== undefined) call.stage = 'asked';
     if (watcher !== undefined) watcher.isIdle = true;
-    return { asking, attempt: call?.attempts ?? 1 };
+    return { queued, attempt: call?.attempts ?? 1 };
   }
 
   /**
    * Completes {@link begin} and starts the operation's timeout. If `isStarted` is false, the client crashed first and
    * the operation is queued again.
    */
-  begun(process: Address, { asking, attempt }: StartedOperation, isStarted: boolean): void {
+  finishStart(
+    process: Address,
+    { queued: asking, attempt }: StartedOperation,
+    isStarted: boolean,
+  ): void {
     const { call, watcher } = asking;
     if (!isStarted) {
       if (call !== undefined) call.stage = 'waiting';
       if (watcher !== undefined) watcher.isIdle = false;
-      this.#lines.get(process)?.waiting.putBack(asking);
+      this.#lines.get(process)?.waiting.pushFront(asking);
       return;
     }
     const timeoutMs = call?.retries?.timeoutMs;
@@ -164,17 +168,17 @@ export class WorkloadDriver {
    * Starts the think time of users whose operations have no call id, once the client's machine can accept their next
    * operation.
    */
-  notice(process: Address, handles: (operation: EventObject) => boolean): void {
+  wakeIdleUsers(process: Address, handles: (operation: EventObject) => boolean): void {
     const line = this.#lines.get(process);
     for (const user of line?.watchers ?? []) {
       if (!user.isIdle || user.left === 0) continue;
       user.next ??= this.#draw(user);
-      if (handles(user.next(user.line.arrived + 1))) this.#think(user);
+      if (handles(user.next(user.line.arrived + 1))) this.#startThinkTime(user);
     }
   }
 
   /** Handles a mark of a process: an operation has ended, or is retried. */
-  marked(name: string, data: unknown): void {
+  onMark(name: string, data: unknown): void {
     if (name !== 'returned' && name !== 'failed') return;
     const call = this.#calls.get(callOf(data) ?? '');
     if (call === undefined) return;
@@ -196,7 +200,7 @@ export class WorkloadDriver {
         this.#end(call);
   }
 
-  #lineOf(instance: Instance, process: Address): ClientQueue {
+  #queueOf(instance: Instance, process: Address): ClientQueue {
     let line = this.#lines.get(process);
     if (line === undefined) {
       const { node } = instance.placeOf(process);
@@ -208,7 +212,7 @@ export class WorkloadDriver {
     return line;
   }
 
-  #beginStream(
+  #startStream(
     loop: ClientLoop,
     { arrivals, operations, ...span }: OpenLoop,
     line: ClientQueue,
@@ -221,8 +225,13 @@ export class WorkloadDriver {
     this.#plan({ kind: 'stream', loop, owner, line, times, left });
   }
 
-  #beginUsers(loop: ClientLoop, closed: ClosedLoop, line: ClientQueue, think: Distribution): void {
-    const { users = 1, operations = Number.POSITIVE_INFINITY } = closed;
+  #startUsers(
+    loop: ClientLoop,
+    closedLoop: ClosedLoop,
+    line: ClientQueue,
+    thinkTime: Distribution,
+  ): void {
+    const { users = 1, operations = Number.POSITIVE_INFINITY } = closedLoop;
     const hasCalls = loop.mix.every(({ fields }) => fields.call?.kind === 'serial');
     for (let index = 1; index <= users; index++) {
       const user: User = {
@@ -235,11 +244,11 @@ export class WorkloadDriver {
           operations === Number.POSITIVE_INFINITY
             ? operations
             : Math.floor((operations - index) / users) + 1,
-        think: closed.think ?? think,
+        think: closedLoop.think ?? thinkTime,
         next: undefined,
         isIdle: true,
       };
-      if (hasCalls) this.#think(user);
+      if (hasCalls) this.#startThinkTime(user);
       else line.watchers.push(user);
     }
   }
@@ -256,7 +265,7 @@ export class WorkloadDriver {
     if (at !== undefined) this.#timeline.schedule({ at, kind: 'ask', cause: source });
   }
 
-  #think(user: User): void {
+  #startThinkTime(user: User): void {
     user.isIdle = false;
     if (user.left <= 0) return;
     const { fromMs = 0, untilMs = Number.POSITIVE_INFINITY } = user.loop.loop;
@@ -270,10 +279,10 @@ export class WorkloadDriver {
     return drawOperation(loop.mix, loop.process, owner, this.#streams);
   }
 
-  #arrive(source: OperationSource, drawn: DrawnOperation, user?: User): void {
+  #arrive(source: OperationSource, template: DrawnOperation, user?: User): void {
     const { line, loop, owner } = source;
     source.left--;
-    const operation = drawn(++line.arrived);
+    const operation = template(++line.arrived);
     this.#recorder.arrived(line.process, operation, this.#timeline.now);
     const { retries } = loop.loop;
     const watcher = user !== undefined && line.watchers.includes(user) ? user : undefined;
@@ -303,6 +312,6 @@ export class WorkloadDriver {
   #end(call: OpenCall): void {
     call.stage = 'over';
     this.#calls.delete(call.name);
-    if (call.user !== undefined) this.#think(call.user);
+    if (call.user !== undefined) this.#startThinkTime(call.user);
   }
 }

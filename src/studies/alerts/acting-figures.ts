@@ -4,7 +4,7 @@
 import type { Fault } from '../../model/situation/faults.ts';
 import type { RuleGroup } from '../../monitoring/rules/rule-file.ts';
 import { type WatchedRun, watchRun } from '../../monitoring/watch.ts';
-import { type Act, restartMark } from '../../patterns/incidents/control.ts';
+import { type Remediation, restartMark } from '../../patterns/incidents/control.ts';
 import { monitoredShop } from '../../patterns/incidents/monitored.ts';
 import { run } from '../../simulator/index.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
@@ -14,7 +14,7 @@ import { type ActionEvent, RequestCounter, type RequestMeasures } from './reques
 
 export interface ActingOptions {
   /** The remediation action to take while an alert fires, by rule name. */
-  readonly acts: Readonly<Record<string, Act>>;
+  readonly acts: Readonly<Record<string, Remediation>>;
   /** Whether an action stays in effect after its alert resolves. */
   readonly stays: boolean;
 }
@@ -50,7 +50,7 @@ export function actingFigures(
   { acts, stays }: ActingOptions,
 ): ActingFigures {
   const faults = [...(setup.scenario.faults ?? []), ...restartFaults(Object.values(acts), setup)];
-  const acting: Setup = {
+  const remediated: Setup = {
     system: monitoredShop({ rules, acts, stays, everyMs, version }),
     scenario: { ...setup.scenario, faults },
     parameters: setup.parameters,
@@ -61,7 +61,7 @@ export function actingFigures(
   for (let index = 1; index <= runs; index++) {
     const [without, requests] = [new RequestCounter(), new RequestCounter()];
     const [system, options] = runArguments(setup, `${seed}/${index}`);
-    const [monitored] = runArguments(acting, options.seed);
+    const [monitored] = runArguments(remediated, options.seed);
     const unmonitored = run(system, { ...options, listener: without });
     const watched = watchRun(monitored, { ...options, listener: requests }, [], { everyMs });
     pairs.push([without.measures(unmonitored), requests.measures(watched.run)]);
@@ -69,13 +69,15 @@ export function actingFigures(
     first ??= { run: watched, acted: requests.acted };
     progress?.(index, runs);
   }
-  const changes = (['failed', 'meanMs', 'badMs'] as const).map((of): MetricChange => {
-    const known = pairs.flatMap(([a, b]) => (a[of] === null || b[of] === null ? [] : [[a, b]]));
+  const changes = (['failed', 'meanMs', 'badMs'] as const).map((metric): MetricChange => {
+    const validPairs = pairs.flatMap(([a, b]) =>
+      a[metric] === null || b[metric] === null ? [] : [[a, b]],
+    );
     const valuesOf = (value: (pair: readonly RequestMeasures[]) => number) =>
-      estimate(known.map(value));
-    const at = (pair: readonly RequestMeasures[], place: 0 | 1): number => pair[place]?.[of] ?? 0;
+      estimate(validPairs.map(value));
+    const at = (pair: readonly RequestMeasures[], side: 0 | 1): number => pair[side]?.[metric] ?? 0;
     return {
-      of,
+      of: metric,
       without: valuesOf((pair) => at(pair, 0)),
       acting: valuesOf((pair) => at(pair, 1)),
       difference: valuesOf((pair) => at(pair, 1) - at(pair, 0)),
@@ -85,10 +87,10 @@ export function actingFigures(
 }
 
 /** The faults that restart each replica when the monitor requests it. Empty unless an action is `restart`. */
-function restartFaults(acts: readonly Act[], { scenario, parameters }: Setup) {
-  if (!acts.includes('restart')) return [];
-  const given = { ...scenario.parameters, ...parameters };
-  const { replicas = 1 } = given as { readonly replicas?: number | string };
+function restartFaults(actions: readonly Remediation[], { scenario, parameters }: Setup) {
+  if (!actions.includes('restart')) return [];
+  const merged = { ...scenario.parameters, ...parameters };
+  const { replicas = 1 } = merged as { readonly replicas?: number | string };
   return Array.from({ length: Number(replicas) }, (_, index): Fault => {
     const node = `payments${index + 1}`;
     return { fault: 'restart', node, mark: restartMark, takesMs: restartMs };

@@ -16,7 +16,7 @@ const metricNames: Readonly<Record<MetricChange['of'], string>> = {
   badMs: 'time with an error rate above 10 %',
 };
 
-export const actingLimits =
+export const remediationCaveats =
   "The remediating monitor is part of the simulated system: it sees only the simulator's own metrics, from time " +
   '0 on, without the mapping and the history.';
 
@@ -35,12 +35,12 @@ export function describeActionCounts({
   stays,
   times,
 }: Omit<ActingFigures, 'changes' | 'first'>): string {
-  const pairs = Object.entries(acts).map(([alert, act]) => `${alert}=${act}`);
-  const [least, most] = [Math.min(...times), Math.max(...times)];
-  const often = least === most ? formatTimes(least) : `${least} to ${formatTimes(most)}`;
+  const pairs = Object.entries(acts).map(([alert, action]) => `${alert}=${action}`);
+  const [min, max] = [Math.min(...times), Math.max(...times)];
+  const frequency = min === max ? formatTimes(min) : `${min} to ${formatTimes(max)}`;
   const perRunNote = times.length === 1 ? '' : ' in each run';
   const notRevertedNote = stays ? ' Its actions are not reverted.' : '';
-  return `${pairs.join(', ')}, ${often}${perRunNote}.${notRevertedNote}`;
+  return `${pairs.join(', ')}, ${frequency}${perRunNote}.${notRevertedNote}`;
 }
 
 const formatTimes = (times: number): string => (times === 1 ? 'once' : `${times} times`);
@@ -48,18 +48,18 @@ const formatTimes = (times: number): string => (times === 1 ? 'once' : `${times}
 /** Formats a mean with the half-width of its 95 % confidence interval: `1854 ± 30`. A single run has no interval. */
 function formatEstimate(
   metric: MetricChange['of'],
-  known: Estimate | undefined,
+  estimate: Estimate | undefined,
   isDifference = false,
 ): string {
-  if (known === undefined) return 'no data';
-  const { mean, high } = known;
-  const half = high === null ? 0 : high - mean;
+  if (estimate === undefined) return 'no data';
+  const { mean, high } = estimate;
+  const halfWidth = high === null ? 0 : high - mean;
   // Formats both numbers with as many decimals as the smaller one needs.
-  const digits = metric === 'meanMs' && Math.min(Math.abs(mean), half || 10) < 10 ? 1 : 0;
-  const amount = (value: number): string =>
+  const digits = metric === 'meanMs' && Math.min(Math.abs(mean), halfWidth || 10) < 10 ? 1 : 0;
+  const formatValue = (value: number): string =>
     metric === 'badMs' ? describeDuration(Math.round(value / 1000) * 1000) : value.toFixed(digits);
-  const size = amount(Math.abs(mean));
+  const size = formatValue(Math.abs(mean));
   const sign = Number.parseFloat(size) === 0 ? '' : mean < 0 ? '−' : isDifference ? '+' : '';
-  const spread = half === 0 ? '' : ` ± ${amount(half)}`;
+  const spread = halfWidth === 0 ? '' : ` ± ${formatValue(halfWidth)}`;
   return `${sign}${size}${spread}${metric === 'meanMs' ? ' ms' : ''}`;
 }

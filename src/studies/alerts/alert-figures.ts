@@ -20,9 +20,9 @@ import { type FiringPeriod, firingPeriods, type Monitor, MonitoredRun } from './
 import {
   detectorInputs,
   type Observation,
+  type ObservedPeriod,
   observeDetectors,
   observeRules,
-  type SeenPeriod,
 } from './observations.ts';
 
 export interface AlertAnalysis extends Monitor {
@@ -35,7 +35,7 @@ export interface AlertAnalysis extends Monitor {
   readonly forMs?: readonly number[] | undefined;
   readonly overrides?: MappingOverrides;
   readonly alertmanager?: AlertmanagerConfig | undefined;
-  readonly progress?: (done: number, of: number) => void;
+  readonly progress?: (done: number, total: number) => void;
   /** Called with the intermediate figures after each run except the last. */
   readonly soFar?: (figures: AlertFigures) => void;
 }
@@ -99,7 +99,7 @@ export interface AlertFigures {
     readonly scraped: SeriesStore;
     readonly series: SeriesStore;
     /** The pending and firing periods of each alert, in the order of `alerts`. */
-    readonly periods: readonly (readonly SeenPeriod[])[];
+    readonly periods: readonly (readonly ObservedPeriod[])[];
   };
 }
 
@@ -132,17 +132,18 @@ export function alertFigures(analysis: AlertAnalysis, groups: readonly RuleGroup
     const mapping = common?.mapping ?? mappingFor(analysis, traffic, [...groups, ...inputs]);
     // After the first run, skip the recording rules that no alert reads. Only the first run's series and errors are
     // reported.
-    const needed = (all: readonly RuleGroup[]) => (number === 1 ? all : readByAlerts(all, inputs));
+    const neededGroups = (all: readonly RuleGroup[]) =>
+      number === 1 ? all : rulesUsedByAlerts(all, inputs);
     const run = new MonitoredRun(
       incident,
       traffic,
       { seed, number },
       analysis,
-      [...needed(groups), ...inputs],
+      [...neededGroups(groups), ...inputs],
       mapping,
     );
     const evaluated = variants
-      .map(needed)
+      .map(neededGroups)
       .map((variant) => ({ variant, alerts: run.alerts(variant) }));
     const { alerts } = evaluated[0] as (typeof evaluated)[number];
     const observations = [
@@ -190,13 +191,13 @@ function mappingFor(
 ): readonly MappedMetric[] {
   const { nodes, horizonMs, isOwnSystem } = incident;
   // Only names and labels matter here, so one scrape of all the counters of both runs is enough.
-  const own = new SeriesStore();
-  const scraper = new TrafficScraper(nodes, own, { everyMs: scrapeMs });
+  const store = new SeriesStore();
+  const scraper = new TrafficScraper(nodes, store, { everyMs: scrapeMs });
   for (const all of [healthy, events]) scraper.preload(all, horizonMs + 1, 1);
   scraper.scrapeUntil(1);
   return mapMetrics({
     rules: groups.flatMap(({ rules }) => rules),
-    own,
+    own: store,
     nodes,
     isOwnSystem,
     version,
@@ -209,7 +210,7 @@ class Tally {
   readonly #name: string;
   readonly #rule: AlertRule | undefined;
   readonly #delaysMs: number[] = [];
-  readonly #stayMs: number[] = [];
+  readonly #resolveDelaysMs: number[] = [];
   readonly #firings: number[] = [];
   readonly #flaps: number[] = [];
   #reasons: readonly Reason[] = [];
@@ -235,7 +236,7 @@ class Tally {
     this.#delaysMs.push(Math.min(...caused.map(({ firingMs }) => firingMs)) - startMs);
     if (caused.some((one) => one.endMs === undefined)) this.#stillFiring++;
     else if (endMs < horizonMs)
-      this.#stayMs.push(Math.max(...caused.map((one) => one.endMs as number)) - endMs);
+      this.#resolveDelaysMs.push(Math.max(...caused.map((one) => one.endMs as number)) - endMs);
   }
 
   figure(horizonMs: number): AlertFigure {
@@ -247,7 +248,7 @@ class Tally {
       reasons: this.#reasons,
       runs,
       delaysMs: [...this.#delaysMs],
-      stayMs: [...this.#stayMs],
+      stayMs: [...this.#resolveDelaysMs],
       stillFiring: this.#stillFiring,
       firings: [...this.#firings],
       flaps: [...this.#flaps],
@@ -265,7 +266,7 @@ class Tally {
   }
 }
 
-function readByAlerts(
+function rulesUsedByAlerts(
   groups: readonly RuleGroup[],
   inputs: readonly RuleGroup[],
 ): readonly RuleGroup[] {

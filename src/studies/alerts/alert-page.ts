@@ -14,7 +14,7 @@ import {
 } from '../../reports/page/page.ts';
 import type { Hue } from '../../reports/page/palette.ts';
 import type { ActingFigures } from './acting-figures.ts';
-import { actingLimits, changeRows, describeActionCounts } from './acting-text.ts';
+import { changeRows, describeActionCounts, remediationCaveats } from './acting-text.ts';
 import type { AlertFigures } from './alert-figures.ts';
 import {
   alertTable,
@@ -29,7 +29,7 @@ import {
 } from './alert-text.ts';
 import type { ExpectationResult } from './expectations.ts';
 import { notificationTable } from './page-counts.ts';
-import { type TimeLine, timeLine } from './time-line.ts';
+import { renderTimeline, type Timeline } from './timeline.ts';
 
 export interface PageParts {
   readonly acted: ActingFigures | undefined;
@@ -44,7 +44,7 @@ export function alertPage(
 ): string {
   const title = 'When would your alerts fire?';
   const { alerts, first } = figures;
-  const line = timeLineOf(figures, acted);
+  const line = timelineOf(figures, acted);
   const pages = notificationTable(figures);
   const data = {
     line,
@@ -62,7 +62,7 @@ export function alertPage(
         ),
       ),
       figure(
-        timeLine(line),
+        renderTimeline(line),
         `The first run. Grey: the incident. A pale bar: the alert is pending. A full bar: the alert fires.${acted === undefined ? '' : ' Green: the same run with automatic remediation, and when it is active.'}`,
       ),
       '<h2>Over all runs</h2>',
@@ -81,7 +81,7 @@ export function alertPage(
       ...(pages.rows.length === 0
         ? []
         : tableOf(firstNotifications(figures), 'Notifications of the first run')),
-      ...(acted === undefined ? [] : whatChanges(acted)),
+      ...(acted === undefined ? [] : remediationSection(acted)),
       ...sectionOf(mappingSection(figures)),
       `<footer><p>Written by ${code(command)}. The same command reproduces it byte for byte. Run: seed ` +
         `${escapeHtml(first.seed)}.</p></footer>`,
@@ -89,7 +89,7 @@ export function alertPage(
   );
 }
 
-function timeLineOf(figures: AlertFigures, acted: ActingFigures | undefined): TimeLine {
+function timelineOf(figures: AlertFigures, remediation: ActingFigures | undefined): Timeline {
   const { startMs, endMs, alerts, first, horizonMs, analysis } = figures;
   const window = describeDuration(4 * analysis.scrapeMs);
   const failed = `sum(rate(requests_total{code!="ok"}[${window}]))`;
@@ -99,8 +99,10 @@ function timeLineOf(figures: AlertFigures, acted: ActingFigures | undefined): Ti
     points: pointsOf(series, expression, analysis.scrapeMs, horizonMs),
   });
   // The mapping can replace the simulator's own metrics, so the curves are scraped separately.
-  const own = new SeriesStore();
-  const scraper = new TrafficScraper(analysis.incident.nodes, own, { everyMs: analysis.scrapeMs });
+  const store = new SeriesStore();
+  const scraper = new TrafficScraper(analysis.incident.nodes, store, {
+    everyMs: analysis.scrapeMs,
+  });
   for (const event of first.events) scraper.add(event);
   scraper.scrapeUntil(horizonMs * 1000 + 1);
   const titles = titlesOf(alerts);
@@ -113,13 +115,13 @@ function timeLineOf(figures: AlertFigures, acted: ActingFigures | undefined): Ti
     horizonMs,
     incident: { startMs, endMs: Math.min(endMs, horizonMs) },
     curves: [
-      curve(own, 'requests a second', `sum(rate(requests_total[${window}]))`, 'blue'),
-      curve(own, 'of them failed', failed, 'red'),
-      ...(acted === undefined
+      curve(store, 'requests a second', `sum(rate(requests_total[${window}]))`, 'blue'),
+      curve(store, 'of them failed', failed, 'red'),
+      ...(remediation === undefined
         ? []
-        : [curve(acted.first.run.series, 'failed, with remediation', failed, 'green')]),
+        : [curve(remediation.first.run.series, 'failed, with remediation', failed, 'green')]),
     ],
-    rows: [...rows, ...(acted === undefined ? [] : actRows(acted))],
+    rows: [...rows, ...(remediation === undefined ? [] : actionRows(remediation))],
   };
 }
 
@@ -180,17 +182,17 @@ function firstNotifications({ results: [run] }: AlertFigures): Table {
   };
 }
 
-function whatChanges(acted: ActingFigures): readonly string[] {
+function remediationSection(remediation: ActingFigures): readonly string[] {
   return [
     '<h2>What acting changes</h2>',
     paragraph(
       escapeHtml(
         'The same runs with an in-system monitor that scrapes the nodes and remediates: ' +
-          `${describeActionCounts(acted)} The value after ± is half of the 95 % interval. ${actingLimits}`,
+          `${describeActionCounts(remediation)} The value after ± is half of the 95 % interval. ${remediationCaveats}`,
       ),
     ),
     scrolling(
-      table(changeRows(acted), [
+      table(changeRows(remediation), [
         { head: '', cell: ({ name }) => escapeHtml(name) },
         { head: 'without', isNumber: true, cell: ({ without }) => escapeHtml(without) },
         { head: 'acting', isNumber: true, cell: ({ acting }) => escapeHtml(acting) },
@@ -202,7 +204,7 @@ function whatChanges(acted: ActingFigures): readonly string[] {
 }
 
 /** A bar for each period during which an action was in effect. */
-function actRows({ acts, first: { acted } }: ActingFigures): TimeLine['rows'] {
+function actionRows({ acts, first: { acted } }: ActingFigures): Timeline['rows'] {
   return Object.entries(acts).map(([alert, act]) => {
     const actions = acted.filter((one) => one.alert === alert);
     const periods = actions.flatMap(({ atMs, isBack }, index) =>

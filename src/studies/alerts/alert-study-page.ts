@@ -24,7 +24,7 @@ import {
   everyMs,
   incidentMinutes,
 } from './alert-study-data.ts';
-import { defaultRules } from './usual-rules.ts';
+import { defaultRules } from './default-rules.ts';
 
 interface AlertPageData extends AlertStudyData {
   readonly cells: readonly Cell[];
@@ -44,13 +44,13 @@ const minuteMs = 60_000;
 export async function alertStudyPage(data: AlertPageData): Promise<Document> {
   const { runs, seed, quick, cells, incidents } = data;
   const all = incidents.flatMap(({ alerts }) => alerts);
-  const never = all.filter(({ fired }) => fired === 0).length;
+  const neverFired = all.filter(({ fired }) => fired === 0).length;
   return studyPage({
     title: 'Which alert detects which incident?',
     summary: [
       `Three common Prometheus rules watch a shop and its payment service during incidents of ${incidentMinutes} minutes.`,
       'Each bar is the time from the start of the incident until the alert fires.',
-      `In ${never} of the ${all.length} combinations, the alert never fired.`,
+      `In ${neverFired} of the ${all.length} combinations, the alert never fired.`,
     ],
     command: commandOf('alerts', quick),
     sections: [
@@ -141,6 +141,6 @@ function detectionTable({ runs, incidents }: AlertStudyData): Table {
 
 function delayText(row: AlertRow | undefined, runs: number): Text {
   if (row === undefined || row.afterMs === null) return withTone('unknown', 'never');
-  const some = row.fired === runs ? '' : `, in ${row.fired} of ${runs} runs`;
-  return `${plusMinus(row.afterMs, 1, 1 / minuteMs)} min${some}`;
+  const runsNote = row.fired === runs ? '' : `, in ${row.fired} of ${runs} runs`;
+  return `${plusMinus(row.afterMs, 1, 1 / minuteMs)} min${runsNote}`;
 }

@@ -11,8 +11,8 @@ import {
   incidentMinutes,
 } from './alert-study-data.ts';
 import { alertStudyPage } from './alert-study-page.ts';
+import { defaultRules } from './default-rules.ts';
 import { shopIncident } from './shop-incident.ts';
-import { defaultRules } from './usual-rules.ts';
 
 /** The incidents in this study: those that need no large number of customers. The front page uses the first few. */
 const studiedIncidents = [
@@ -70,7 +70,7 @@ function cellsOf({ runs, incidents }: AlertStudyData): readonly Cell[] {
     .find(({ incident }) => incident === 'dependency-down')
     ?.alerts.find(({ alert }) => alert === 'InstanceDown');
   const { forMs = 0, afterMs = null, fired = 0 } = down ?? {};
-  const isSo =
+  const isAsExpected =
     fired === runs &&
     afterMs !== null &&
     afterMs.min >= forMs &&
@@ -83,8 +83,8 @@ function cellsOf({ runs, incidents }: AlertStudyData): readonly Cell[] {
       'a node is down',
       claim,
       'Prometheus, alerting rules',
-      isSo ? claim : `fired in ${fired} of ${runs} runs, after ${afterMs?.mean ?? 'no'} ms`,
-      isSo,
+      isAsExpected ? claim : `fired in ${fired} of ${runs} runs, after ${afterMs?.mean ?? 'no'} ms`,
+      isAsExpected,
     ),
   ];
 }

@@ -22,18 +22,20 @@ export function formatTime(ms: number): string {
 /** Formats a range of durations as `2m45s` or `2m30s to 3m15s`; empty if there are no values. */
 export function formatRange(
   values: readonly number[],
-  show: (value: number) => string = formatTime,
+  format: (value: number) => string = formatTime,
 ): string {
   if (values.length === 0) return '';
-  const [least, most] = [show(Math.min(...values)), show(Math.max(...values))];
-  return least === most ? least : `${least} to ${most}`;
+  const [min, max] = [format(Math.min(...values)), format(Math.max(...values))];
+  return min === max ? min : `${min} to ${max}`;
 }
 
 /** The title of each alert. Rules with the same name are distinguished by a label, or else by their position. */
 export function titlesOf(alerts: readonly AlertFigure[]): readonly string[] {
   return alerts.map((one) => {
-    const same = alerts.filter(({ name, rule }) => name === one.name && rule?.text !== undefined);
-    const rules = [...new Map(same.map(({ rule }) => [ruleIdentity(rule), rule])).values()];
+    const sameName = alerts.filter(
+      ({ name, rule }) => name === one.name && rule?.text !== undefined,
+    );
+    const rules = [...new Map(sameName.map(({ rule }) => [ruleIdentity(rule), rule])).values()];
     if (rules.length <= 1) return one.name;
     const label = ['severity', ...Object.keys(one.rule?.labels ?? {})].find(
       (name) => new Set(rules.map((rule) => rule?.labels[name] ?? '')).size === rules.length,
@@ -53,14 +55,17 @@ export function alertTable({ alerts }: AlertFigures): Table {
     head: ['alert', 'for', 'fires in', 'after the start', 'stays after the end', 'false alarms'],
     rows: alerts.flatMap((one, index) => {
       if (one.status === 'not-simulated') return [];
-      const stay = [formatRange(one.stayMs), one.stillFiring === 0 ? '' : 'still fires at the end'];
+      const resolveTexts = [
+        formatRange(one.stayMs),
+        one.stillFiring === 0 ? '' : 'still fires at the end',
+      ];
       return [
         [
           titles[index] as string,
           one.rule === undefined ? '' : describeDuration(one.rule.forMs),
           one.status === 'error' ? 'error' : `${one.delaysMs.length} of ${one.runs}`,
           formatRange(one.delaysMs),
-          stay.filter((text) => text !== '').join(', or '),
+          resolveTexts.filter((text) => text !== '').join(', or '),
           one.falseAlarms === 0 ? 'none' : String(one.falseAlarms),
         ],
       ];
@@ -88,13 +93,13 @@ export function explanations(figures: AlertFigures): readonly Section[] {
       items: [...byText].map(([text, names]) => `${[...names].join(', ')}: ${text}.`),
     };
   };
-  const why = ({ reasons }: AlertFigure): string =>
+  const describeReasons = ({ reasons }: AlertFigure): string =>
     [
       ...reasons.map(({ text }) => text),
       ...new Set(reasons.flatMap((one) => hintsFor(one, figures))),
     ].join('; ');
   const withStatus = (status: AlertFigure['status']) => (one: AlertFigure) =>
-    one.status === status && why(one);
+    one.status === status && describeReasons(one);
   const errors = section('Evaluation errors', withStatus('error'));
   const explained = alerts.flatMap(({ reasons }) =>
     reasons.flatMap((one) => (one.kind === 'error' ? one.rule : [])),
@@ -105,7 +110,8 @@ export function explanations(figures: AlertFigures): readonly Section[] {
   return [
     section(
       'Fired',
-      (one) => one.status === 'fired' && notesOn(one, why(one), endMs - startMs).join('; '),
+      (one) =>
+        one.status === 'fired' && notesOn(one, describeReasons(one), endMs - startMs).join('; '),
     ),
     section('Did not fire', withStatus('did-not-fire')),
     section('Fired without the incident', withStatus('fires-when-healthy')),
@@ -116,7 +122,7 @@ export function explanations(figures: AlertFigures): readonly Section[] {
 
 function notesOn(
   { firings, flaps, delaysMs, runs }: AlertFigure,
-  why: string,
+  reasonText: string,
   lengthMs: number,
 ): readonly string[] {
   const fired = firings.filter((count) => count > 0);
@@ -126,7 +132,8 @@ function notesOn(
         ? `it flaps: it fired ${formatRange(fired, String)} times in a run, ${formatRange(flaps, String)} of them again after resolving`
         : `${formatRange(fired, String)} alerts with different labels`),
     Math.min(...delaysMs) >= lengthMs && 'only after the end of the incident',
-    why !== '' && `${delaysMs.length < runs ? 'in a run in which it did not,' : 'but'} ${why}`,
+    reasonText !== '' &&
+      `${delaysMs.length < runs ? 'in a run in which it did not,' : 'but'} ${reasonText}`,
   ];
   return notes.filter((note) => note !== false);
 }

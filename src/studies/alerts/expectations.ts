@@ -59,8 +59,8 @@ export function parseExpectations(
         throw new UserError(
           `--expect "${part}": there is no alert${verb === 'pages' ? ' or receiver' : ''} "${subject}"${suggestion(subject, [...names, ...receivers.keys()])}`,
         );
-      const named = names.includes(subject) ? [matcherOf('alertname', '=', subject)] : [];
-      const matchers = subject.startsWith('{') ? parseMatchers(subject) : named;
+      const nameMatchers = names.includes(subject) ? [matcherOf('alertname', '=', subject)] : [];
+      const matchers = subject.startsWith('{') ? parseMatchers(subject) : nameMatchers;
       if (!alerts.some((rule) => canMatch(matchers, rule)))
         throw new UserError(`--expect "${part}": no alert rule has such labels`);
       const count = never === undefined ? Number(times) : 0;
@@ -70,7 +70,7 @@ export function parseExpectations(
           : healthy === undefined
             ? { kind: 'at-most', times: count }
             : { kind: 'quiet-when-healthy' };
-      const words = {
+      const claimTexts = {
         within: `${verb} within ${within}`,
         'at-most':
           count === 0
@@ -79,7 +79,13 @@ export function parseExpectations(
         'quiet-when-healthy': `never ${verb} when healthy`,
       };
       const receiver = isReceiver ? subject : undefined;
-      return { text: `${subject} ${words[claim.kind]}`.trim(), matchers, receiver, verb, claim };
+      return {
+        text: `${subject} ${claimTexts[claim.kind]}`.trim(),
+        matchers,
+        receiver,
+        verb,
+        claim,
+      };
     });
 }
 
@@ -102,16 +108,16 @@ export function checkExpectation(
     verdict,
     reason,
   });
-  const concerned = alerts.filter(({ rule }) => rule !== undefined && canMatch(matchers, rule));
-  const skipped = concerned.filter(({ status }) => status === 'not-simulated');
-  if (skipped.length === concerned.length) return result('unknown', 'no such alert is simulated');
+  const matching = alerts.filter(({ rule }) => rule !== undefined && canMatch(matchers, rule));
+  const skipped = matching.filter(({ status }) => status === 'not-simulated');
+  if (skipped.length === matching.length) return result('unknown', 'no such alert is simulated');
   const scope =
     skipped.length === 0
       ? ''
-      : `; ${skipped.length} of the ${concerned.length} alerts cannot be simulated`;
+      : `; ${skipped.length} of the ${matching.length} alerts cannot be simulated`;
   const runs = results.map((run) => eventsOf(expectation, run));
   const inRuns = (count: number): string => `in ${count} of ${runs.length} runs`;
-  const muting = [...new Set(runs.flatMap(({ timeIntervals }) => timeIntervals))];
+  const muteIntervals = [...new Set(runs.flatMap(({ timeIntervals }) => timeIntervals))];
   const noun = verb === 'pages' ? 'page' : 'firing';
   if (claim.kind === 'within') {
     const latestMs = Math.max(...runs.map(({ delaysMs }) => Math.min(...delaysMs)));
@@ -129,54 +135,54 @@ export function checkExpectation(
         'violated',
         `the first ${noun} comes up to ${formatTime(latestMs)} after the start${scope}`,
       );
-    if (muting.length > 0)
+    if (muteIntervals.length > 0)
       return result(
         'unknown',
-        `it depends on the time intervals ${muting.join(', ')}, which are not applied`,
+        `it depends on the time intervals ${muteIntervals.join(', ')}, which are not applied`,
       );
     return result(
       'holds',
       `the first ${noun} comes at most ${formatTime(latestMs)} after the start`,
     );
   }
-  const most = Math.max(
+  const maxCount = Math.max(
     ...runs.map((run) => (claim.kind === 'at-most' ? run.delaysMs.length : run.whenHealthy)),
   );
-  const count = `${most} ${noun}${most === 1 ? '' : 's'}`;
-  if (most > (claim.kind === 'at-most' ? claim.times : 0))
+  const count = `${maxCount} ${noun}${maxCount === 1 ? '' : 's'}`;
+  if (maxCount > (claim.kind === 'at-most' ? claim.times : 0))
     return result(
       'violated',
       `up to ${count} in a run${claim.kind === 'at-most' ? '' : ' without the incident'}`,
     );
-  const failed = concerned.find(({ reasons }) => reasons.some(({ kind }) => kind === 'error'));
+  const failed = matching.find(({ reasons }) => reasons.some(({ kind }) => kind === 'error'));
   if (failed !== undefined) return result('unknown', `${failed.name} could not be evaluated`);
-  const healthy = `none in ${describeDuration(runs.length * horizonMs)} without the incident`;
+  const healthyText = `none in ${describeDuration(runs.length * horizonMs)} without the incident`;
   return result(
     'holds',
-    `${claim.kind === 'at-most' ? `at most ${count} in a run` : healthy}${scope}`,
+    `${claim.kind === 'at-most' ? `at most ${count} in a run` : healthyText}${scope}`,
   );
 }
 
 function eventsOf({ matchers, receiver, verb, claim }: Expectation, run: RunResult) {
-  const isMeant = ({ alert }: AlertPeriod): boolean => matchesAll(matchers, alert.labels);
-  const caused: readonly AlertPeriod[] = run.caused.filter(isMeant);
+  const isMatch = ({ alert }: AlertPeriod): boolean => matchesAll(matchers, alert.labels);
+  const caused: readonly AlertPeriod[] = run.caused.filter(isMatch);
   const pages = (all: readonly Notification[], counts: (period: AlertPeriod) => boolean) =>
     all.filter((one) => (receiver ?? one.receiver) === one.receiver && one.firing.some(counts));
   // A page from an alert that also fires without the incident is not a detection, but it counts towards a page limit.
   const paged = pages(
     run.notifications,
-    claim.kind === 'within' ? (one) => caused.includes(one) : isMeant,
+    claim.kind === 'within' ? (one) => caused.includes(one) : isMatch,
   );
   const fired = claim.kind === 'within' ? run.caused : run.firings;
   const timesMs =
     verb === 'pages'
       ? paged.map(({ atMs }) => atMs)
-      : fired.filter(isMeant).map(({ firingMs }) => firingMs);
+      : fired.filter(isMatch).map(({ firingMs }) => firingMs);
   return {
     delaysMs: timesMs.map((atMs) => atMs - run.startMs),
     whenHealthy: (verb === 'pages'
-      ? pages(run.healthyNotifications, isMeant)
-      : run.falseAlarms.filter(isMeant)
+      ? pages(run.healthyNotifications, isMatch)
+      : run.falseAlarms.filter(isMatch)
     ).length,
     timeIntervals: verb === 'pages' && paged[0] !== undefined ? paged[0].timeIntervals : [],
   };

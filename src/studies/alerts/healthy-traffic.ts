@@ -49,18 +49,18 @@ export function drawTraffic(
   { perSecond, maxDrawnPerSecond, lengthMs, draw, code }: Stream,
 ): readonly TrafficEvent[] {
   const expected = (perSecond * lengthMs) / 1000;
-  const drawn = Math.round(Math.min(expected, (maxDrawnPerSecond * lengthMs) / 1000));
-  if (drawn === 0 || responses.length === 0) return [];
+  const sampleCount = Math.round(Math.min(expected, (maxDrawnPerSecond * lengthMs) / 1000));
+  if (sampleCount === 0 || responses.length === 0) return [];
   const events: TrafficEvent[] = [];
   const bySecond = new Map<number, number>();
-  for (let index = 0; index < drawn; index++) {
-    const like = responses[Math.floor(draw() * responses.length)] as Response;
-    const beganUs = Math.floor(draw() * lengthMs * 1000);
-    const [request, { node }] = [{ beganUs }, like];
-    const atUs = beganUs + like.atUs - like.request.beganUs;
-    events.push({ type: 'begin', node, atUs: beganUs, count: 1, request });
-    events.push({ type: 'end', node, atUs, count: 1, request, code: code ?? like.code });
-    const second = Math.floor(beganUs / 1e6);
+  for (let index = 0; index < sampleCount; index++) {
+    const template = responses[Math.floor(draw() * responses.length)] as Response;
+    const startUs = Math.floor(draw() * lengthMs * 1000);
+    const [request, { node }] = [{ beganUs: startUs }, template];
+    const atUs = startUs + template.atUs - template.request.beganUs;
+    events.push({ type: 'begin', node, atUs: startUs, count: 1, request });
+    events.push({ type: 'end', node, atUs, count: 1, request, code: code ?? template.code });
+    const second = Math.floor(startUs / 1e6);
     bySecond.set(second, (bySecond.get(second) ?? 0) + 1);
   }
   for (const [second, requests] of bySecond)
@@ -73,6 +73,6 @@ export function drawTraffic(
         metric,
         labels,
       });
-  const factor = Math.round(expected) / drawn;
+  const factor = Math.round(expected) / sampleCount;
   return scaleTraffic(mergeTraffic(events), () => factor);
 }

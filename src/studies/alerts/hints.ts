@@ -7,7 +7,7 @@ type Threshold = Extract<Reason, { kind: 'threshold' }>;
 
 export function hintsFor(reason: Reason, figures: AlertFigures): readonly string[] {
   const { analysis, startMs, endMs } = figures;
-  const bucketHints = reason.kind === 'threshold' ? beyondBuckets(reason, figures) : [];
+  const bucketHints = reason.kind === 'threshold' ? bucketLimitHints(reason, figures) : [];
   if (
     reason.kind === 'missing-metric' &&
     /^[^:]*(error|fail|latency|duration)[^:]*$/.test(reason.metric)
@@ -28,11 +28,11 @@ export function hintsFor(reason: Reason, figures: AlertFigures): readonly string
     analysis.incident.setup !== undefined
   )
     return ['try --incident service-down'];
-  return reason.kind === 'threshold' ? outOfReach(reason, figures) : [];
+  return reason.kind === 'threshold' ? unreachableHints(reason, figures) : [];
 }
 
 /** A hint if the threshold is unreachable: `histogram_quantile` never exceeds the largest finite bucket bound. */
-function beyondBuckets(
+function bucketLimitHints(
   { expression, operator, threshold, metrics }: Threshold,
   { mapping }: AlertFigures,
 ) {
@@ -45,7 +45,7 @@ function beyondBuckets(
     : [];
 }
 
-function outOfReach(
+function unreachableHints(
   { expression, operator, peak, windowMs, metrics }: Threshold,
   { analysis, mapping, startMs, endMs }: AlertFigures,
 ) {

@@ -36,8 +36,8 @@ export interface IncidentRun {
 
 /** The arguments of `run` for this scenario. The system's other scenarios are removed. */
 export function runArguments({ system, scenario, parameters }: Setup, seed: string) {
-  const bare: AnySystem = { ...system, scenarios: { incident: scenario } };
-  return [bare, { seed, parameters, horizonMs: horizonOf(scenario) }] as const;
+  const singleScenario: AnySystem = { ...system, scenarios: { incident: scenario } };
+  return [singleScenario, { seed, parameters, horizonMs: horizonOf(scenario) }] as const;
 }
 
 export const horizonOf = ({ horizonMs = 10_000 }: Scenario): number => horizonMs;

@@ -25,25 +25,29 @@ const defaultPerSecond = 40;
 export function longIncident(name: string, incident: LongIncident): Scenario {
   const short: Scenario = scenarios[name as keyof typeof scenarios];
   const { faults = [], workload = [] } = short;
-  const shortEndMs = Math.max(shortStartMs + 1, ...faults.map(endOf), ...workload.map(rushEnd));
+  const shortEndMs = Math.max(shortStartMs + 1, ...faults.map(endOf), ...workload.map(overloadEnd));
   const factor = incident.lengthMs / (shortEndMs - shortStartMs);
-  const moved = (ms: number): number => incident.startMs + (ms - shortStartMs) * factor;
+  const scaleTime = (ms: number): number => incident.startMs + (ms - shortStartMs) * factor;
   return {
     ...short,
     horizonMs: incident.endMs,
     faults: faults.map((fault): Fault => {
       const { atMs = 0, forMs, repeat } = fault as FaultTimes;
-      const every = repeat && { ...repeat, everyMs: repeat.everyMs * factor };
+      const scaledRepeat = repeat && { ...repeat, everyMs: repeat.everyMs * factor };
       return {
         ...fault,
-        atMs: moved(atMs),
+        atMs: scaleTime(atMs),
         ...(forMs !== undefined && { forMs: forMs * factor }),
-        ...(every !== undefined && { repeat: every }),
+        ...(scaledRepeat !== undefined && { repeat: scaledRepeat }),
       } as Fault;
     }),
     workload: workload.map((loop): Loop => {
-      if (isRush(loop))
-        return { ...loop, fromMs: moved(loop.fromMs ?? 0), untilMs: moved(loop.untilMs ?? 0) };
+      if (isOverloadLoop(loop))
+        return {
+          ...loop,
+          fromMs: scaleTime(loop.fromMs ?? 0),
+          untilMs: scaleTime(loop.untilMs ?? 0),
+        };
       if (loop.loop !== 'open' || loop.arrivals.kind !== 'poisson') return loop;
       const perSecond = (loop.arrivals.perSecond / defaultPerSecond) * incident.perSecond;
       return { ...loop, arrivals: { ...loop.arrivals, perSecond }, untilMs: incident.endMs };
@@ -64,10 +68,10 @@ export function endOf(fault: Fault): number {
 }
 
 /** Whether the loop is the extra load of an overload. */
-function isRush({ name }: Loop): boolean {
+function isOverloadLoop({ name }: Loop): boolean {
   return name === 'rush';
 }
 
-function rushEnd(loop: Loop): number {
-  return isRush(loop) ? (loop.untilMs ?? 0) : 0;
+function overloadEnd(loop: Loop): number {
+  return isOverloadLoop(loop) ? (loop.untilMs ?? 0) : 0;
 }

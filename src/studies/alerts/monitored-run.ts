@@ -104,7 +104,7 @@ export class MonitoredRun {
   alerts(groups: readonly RuleGroup[]): Alerts {
     const { watch, horizonMs } = this;
     const [series, healthySeries] = [this.scraped.copy(), this.healthyScraped.copy()];
-    const during = watchSeries(series, groups, watch.evaluateEveryMs, horizonMs, watch);
+    const withIncident = watchSeries(series, groups, watch.evaluateEveryMs, horizonMs, watch);
     const healthy = watchSeries(healthySeries, groups, watch.evaluateEveryMs, horizonMs, watch);
     const rules = groups.flatMap((group) => group.rules);
     const keyOf = ({ alert }: AlertPeriod): string =>
@@ -118,17 +118,17 @@ export class MonitoredRun {
     const permanent = new Set(
       healthy.alerts.filter((one) => isEarly(one) && one.endMs === undefined).map(keyOf),
     );
-    const settled = (one: AlertPeriod): AlertPeriod =>
+    const backdate = (one: AlertPeriod): AlertPeriod =>
       isEarly(one) && permanent.has(keyOf(one)) ? { ...one, firingMs: one.pendingMs } : one;
-    const falseAlarms = firingPeriods(healthy.alerts.map(settled));
-    const unfounded = new Set<Rule>(
+    const falseAlarms = firingPeriods(healthy.alerts.map(backdate));
+    const spuriousRules = new Set<Rule>(
       [...new Set(falseAlarms.map(({ alert }) => alert.rule))].filter(
         ({ expression }) => missingInputs(expression, rules, series).length > 0,
       ),
     );
-    const founded = (periods: readonly AlertPeriod[]) =>
-      periods.map(settled).filter(({ alert }) => !unfounded.has(alert.rule));
-    const periods = founded(during.alerts);
+    const withoutSpurious = (periods: readonly AlertPeriod[]) =>
+      periods.map(backdate).filter(({ alert }) => !spuriousRules.has(alert.rule));
+    const periods = withoutSpurious(withIncident.alerts);
     const { startMs } = this.traffic;
     const firesAnyway = (period: FiringPeriod): boolean =>
       falseAlarms.some(
@@ -141,13 +141,15 @@ export class MonitoredRun {
       series,
       healthySeries,
       periods,
-      healthyPeriods: founded(healthy.alerts),
+      healthyPeriods: withoutSpurious(healthy.alerts),
       caused: firingPeriods(periods).filter((one) => one.firingMs >= startMs && !firesAnyway(one)),
       errors: [
-        ...during.mistakes,
-        ...healthy.mistakes.filter(({ rule }) => !during.mistakes.some((one) => one.rule === rule)),
+        ...withIncident.mistakes,
+        ...healthy.mistakes.filter(
+          ({ rule }) => !withIncident.mistakes.some((one) => one.rule === rule),
+        ),
       ],
-      unfounded,
+      unfounded: spuriousRules,
     };
   }
 }

@@ -12,7 +12,7 @@ import { type AlertPeriod, evaluationTimes } from '../../monitoring/watch.ts';
 import { type Alerts, firingPeriods, type MonitoredRun } from './monitored-run.ts';
 
 /** One activation of an alert. It is pending from `fromMs`; `firingMs` is undefined if it never fired. */
-export interface SeenPeriod {
+export interface ObservedPeriod {
   readonly fromMs: number;
   readonly firingMs: number | undefined;
   readonly endMs: number | undefined;
@@ -22,9 +22,9 @@ export interface Observation {
   readonly name: string;
   /** Undefined for a detector. */
   readonly rule: AlertRule | undefined;
-  readonly periods: readonly SeenPeriod[];
+  readonly periods: readonly ObservedPeriod[];
   /** The periods that fired because of the incident. */
-  readonly caused: readonly (SeenPeriod & { readonly firingMs: number })[];
+  readonly caused: readonly (ObservedPeriod & { readonly firingMs: number })[];
   /** How often an alert with the same labels fired again after it had resolved. */
   readonly flaps: number;
   readonly falseAlarms: number;
@@ -50,11 +50,11 @@ export function observeRules(
   const rules = groups.flatMap((group) => group.rules);
   const { series: store, errors } = alerts;
   const observe = (rule: AlertRule, { intervalMs, queryOffsetMs = 0 }: RuleGroup): Observation => {
-    const own = <T extends AlertPeriod>(periods: readonly T[]) =>
+    const filterByRule = <T extends AlertPeriod>(periods: readonly T[]) =>
       periods.filter(({ alert }) => alert.rule === rule);
-    const [periods, caused] = [own(alerts.periods), own(alerts.caused)];
+    const [periods, caused] = [filterByRule(alerts.periods), filterByRule(alerts.caused)];
     const falseAlarms = Math.max(
-      firingPeriods(own(alerts.healthyPeriods)).length,
+      firingPeriods(filterByRule(alerts.healthyPeriods)).length,
       firingPeriods(periods).filter(({ firingMs }) => firingMs < traffic.startMs).length,
     );
     const explain = (): readonly Reason[] => {
@@ -63,9 +63,9 @@ export function observeRules(
           ...errorsOf(rule, { rules, errors }),
           ...missingInputs(rule.expression, rules, store),
         ];
-      const late = periods.filter(({ endMs = horizonMs }) => endMs >= traffic.startMs);
-      const [anyway] = firingPeriods(late);
-      if (anyway !== undefined) return [healthyReason(anyway.alert.value)];
+      const afterStart = periods.filter(({ endMs = horizonMs }) => endMs >= traffic.startMs);
+      const [unrelatedFiring] = firingPeriods(afterStart);
+      if (unrelatedFiring !== undefined) return [healthyReason(unrelatedFiring.alert.value)];
       const timesMs = evaluationTimes(intervalMs ?? watch.evaluateEveryMs, horizonMs, watch)
         .filter((atMs) => atMs >= traffic.startMs)
         .map((atMs) => atMs - queryOffsetMs);
@@ -75,7 +75,7 @@ export function observeRules(
         mapping,
         options: watch,
         errors,
-        periods: late,
+        periods: afterStart,
         timesMs,
         horizonMs,
       });

@@ -8,12 +8,14 @@ export function notificationRows({ results }: AlertFigures) {
   const all = results.flatMap((run) => [...run.notifications, ...run.healthyNotifications]);
   return [...new Set(all.map(({ receiver }) => receiver))].map((receiver) => {
     const runs = results.map(({ startMs, caused, notifications, healthyNotifications }) => {
-      const own = notifications.filter((one) => one.receiver === receiver && one.atMs >= startMs);
-      const first = own.find(({ firing }) => caused.some((one) => firing.includes(one)));
+      const received = notifications.filter(
+        (one) => one.receiver === receiver && one.atMs >= startMs,
+      );
+      const first = received.find(({ firing }) => caused.some((one) => firing.includes(one)));
       return {
         delayMs: first === undefined ? [] : [first.atMs - startMs],
-        pages: own.filter(({ firing }) => firing.length > 0).length,
-        resolved: own.filter(({ firing }) => firing.length === 0).length,
+        pages: received.filter(({ firing }) => firing.length > 0).length,
+        resolved: received.filter(({ firing }) => firing.length === 0).length,
         whenHealthy: healthyNotifications.filter(
           (one) => one.receiver === receiver && one.firing.length > 0,
         ).length,

@@ -1,6 +1,6 @@
 /** Client outcomes and monitor actions of a run: the metrics for the effect of acting on alerts. */
 import { callOf } from '../../model/situation/loops.ts';
-import type { Act } from '../../patterns/incidents/control.ts';
+import type { Remediation } from '../../patterns/incidents/control.ts';
 import type { Run, RunListener } from '../../simulator/options.ts';
 
 const minuteUs = 60_000_000;
@@ -9,7 +9,7 @@ const minuteUs = 60_000_000;
 export interface ActionEvent {
   readonly atMs: number;
   readonly alert: string;
-  readonly act: Act;
+  readonly act: Remediation;
   readonly isBack: boolean;
 }
 
@@ -28,7 +28,7 @@ export class RequestCounter implements RunListener {
   /** The requests that started in each minute, and how many of them got a response. */
   readonly #requests: number[] = [];
   readonly #responses: number[] = [];
-  readonly #since = new Map<string, number>();
+  readonly #startTimesUs = new Map<string, number>();
   #ended = 0;
   #waitedUs = 0;
 
@@ -41,25 +41,25 @@ export class RequestCounter implements RunListener {
     }
     const call = callOf(data);
     if (call === undefined) return;
-    if (name === 'invoked' && !this.#since.has(call)) {
-      this.#since.set(call, atUs);
+    if (name === 'invoked' && !this.#startTimesUs.has(call)) {
+      this.#startTimesUs.set(call, atUs);
       countInMinute(this.#requests, atUs);
     } else if (name === 'returned' || name === 'failed') {
-      const since = this.#since.get(call) ?? atUs;
+      const startUs = this.#startTimesUs.get(call) ?? atUs;
       this.#ended++;
-      this.#waitedUs += atUs - since;
-      if (name === 'returned') countInMinute(this.#responses, since);
+      this.#waitedUs += atUs - startUs;
+      if (name === 'returned') countInMinute(this.#responses, startUs);
     }
   };
 
   measures({ metrics: { operations } }: Run): RequestMeasures {
-    const bad = this.#requests.filter(
+    const badMinutes = this.#requests.filter(
       (count, minute) => count - (this.#responses[minute] ?? 0) > count / 10,
     );
     return {
       failed: operations.arrived - operations.returned,
       meanMs: this.#ended === 0 ? null : this.#waitedUs / this.#ended / 1000,
-      badMs: (bad.length * minuteUs) / 1000,
+      badMs: (badMinutes.length * minuteUs) / 1000,
     };
   }
 }

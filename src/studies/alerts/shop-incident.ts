@@ -119,13 +119,18 @@ function shopSetup(name: string, options: ShopOptions, horizonMs: number): Setup
   });
   // Scale the concurrency and the timeout with the latency, so that the capacity and the timeout-to-latency ratio are
   // unchanged.
-  const slower = latencyMs !== undefined && {
+  const latencyOverrides = latencyMs !== undefined && {
     serviceMs: latencyMs,
     concurrency: Math.ceil(latencyMs / 20),
     timeoutMs: 15 * latencyMs,
   };
-  const own = { ...extended.parameters, policy: 'timeout', errorPercent: 0, ...slower };
-  return { system: shop, scenario: { ...extended, parameters: own }, parameters };
+  const shopParameters = {
+    ...extended.parameters,
+    policy: 'timeout',
+    errorPercent: 0,
+    ...latencyOverrides,
+  };
+  return { system: shop, scenario: { ...extended, parameters: shopParameters }, parameters };
 }
 
 const rateOf = (loop: Loop): number =>
@@ -136,27 +141,27 @@ const rateOf = (loop: Loop): number =>
  * threshold.
  */
 function healthySample(setup: Setup, steady: Loop, seed: string): TrafficSample {
-  const sampled = (requests: number): TrafficSample => {
+  const takeSample = (requests: number): TrafficSample => {
     const untilMs = Math.ceil((1000 * requests) / rateOf(steady));
     const workload = [{ ...steady, untilMs }];
     const scenario = { ...setup.scenario, faults: [], workload, horizonMs: untilMs + recoveryMs };
     return sampleOf(simulate({ ...setup, scenario }, seed).events);
   };
-  const sample = sampled(1500);
-  return failedShare(sample.responses) > 0.002 ? sampled(15_000) : sample;
+  const sample = takeSample(1500);
+  return failedShare(sample.responses) > 0.002 ? takeSample(15_000) : sample;
 }
 
 /** Simulates the incident and a minute more. If the shop has not recovered by then, it is simulated to the end. */
 function simulateIncident(setup: Setup, seed: string, endMs: number, sample: TrafficSample) {
   const { workload = [], horizonMs = 0 } = setup.scenario;
-  const until = (untilMs: number) => {
+  const simulateUntil = (untilMs: number) => {
     const loops = workload.map((loop, index) =>
       index === 0 ? { ...loop, fromMs: startMs - warmUpMs, untilMs } : loop,
     );
     const scenario = { ...setup.scenario, workload: loops };
     return { events: simulate({ ...setup, scenario }, seed).events, untilMs };
   };
-  const short = until(Math.min(horizonMs, endMs + recoveryMs));
+  const short = simulateUntil(Math.min(horizonMs, endMs + recoveryMs));
   const isLate = (atUs: number): boolean => atUs >= (short.untilMs - recoveryMs / 2) * 1000;
   const started = short.events.filter(({ type, atUs }) => type === 'begin' && isLate(atUs));
   const last = responseEvents(short.events).filter(({ request }) => isLate(request.beganUs));
@@ -164,7 +169,7 @@ function simulateIncident(setup: Setup, seed: string, endMs: number, sample: Tra
     last.length >= Math.max(20, started.length) &&
     failedShare(last) <= 2 * failedShare(sample.responses) &&
     meanUs(last) <= 1.5 * meanUs(sample.responses);
-  return hasRecovered || short.untilMs === horizonMs ? short : until(horizonMs);
+  return hasRecovered || short.untilMs === horizonMs ? short : simulateUntil(horizonMs);
 }
 
 const failedShare = (responses: readonly Response[]): number =>

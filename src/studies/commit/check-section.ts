@@ -20,11 +20,11 @@ export function checkSection(
   if (rows.length === 0)
     return [title, paragraph('This page was made with --quick, without the checker.', 'note')];
   const protocols = [...new Set(rows.map(({ protocol }) => protocol))].map((protocol) => {
-    const own = rows.filter((row) => row.protocol === protocol);
-    const confirmed = own.filter(({ isEqual }) => isEqual).length;
+    const protocolRows = rows.filter((row) => row.protocol === protocol);
+    const confirmed = protocolRows.filter(({ isEqual }) => isEqual).length;
     return details(
-      `${protocol}: ${confirmed} of ${own.length} claims confirmed`,
-      own.map((row, index) => checkDetails(row, index, hasExplorer)),
+      `${protocol}: ${confirmed} of ${protocolRows.length} claims confirmed`,
+      protocolRows.map((row, index) => checkDetails(row, index, hasExplorer)),
     );
   });
   return [

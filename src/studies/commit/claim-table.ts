@@ -49,7 +49,7 @@ export interface ClaimOptions {
    */
   readonly triesMoreCopies: boolean;
   /** Called before each claim, and during its check. */
-  readonly progress: (what: string, isNew: boolean) => void;
+  readonly progress: (message: string, isNew: boolean) => void;
 }
 
 export function checkClaims(
@@ -68,8 +68,8 @@ function checkClaim(
 ): ClaimWithReplay {
   const { says, violated: claimed, maxStates = budget, ...settings } = claim;
   const checked = withNonBlocking(system);
-  const what = `${title}: ${says}`;
-  progress(what, true);
+  const message = `${title}: ${says}`;
+  progress(message, true);
   let reported = 0;
   const result = check(checked, {
     ...settings,
@@ -78,7 +78,7 @@ function checkClaim(
     stopAtViolation: false,
     ...(maxStates === undefined ? {} : { maxStates: Math.min(maxStates, budget ?? maxStates) }),
     pulse({ distinct }) {
-      if (distinct !== reported) progress(`${what}: ${formatCount(distinct)} states`, false);
+      if (distinct !== reported) progress(`${message}: ${formatCount(distinct)} states`, false);
       reported = distinct;
       return true;
     },

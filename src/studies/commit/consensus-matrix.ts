@@ -63,8 +63,14 @@ export function measureConsensusMatrix(seeds: number): readonly CellWithRuns<Con
   return consensusProtocols.flatMap(({ title: protocol, system }, index) =>
     (Object.keys(consensusFaults) as ConsensusFault[]).map((fault) => {
       const { expected, scenarios } = consensusFaults[fault];
-      const own = scenarios[index] ?? [];
-      const { outcomes: _, ...measured } = measureScenarios(system, {}, own, seeds, outcomeOf);
+      const cellScenarios = scenarios[index] ?? [];
+      const { outcomes: _, ...measured } = measureScenarios(
+        system,
+        {},
+        cellScenarios,
+        seeds,
+        outcomeOf,
+      );
       return {
         fault,
         protocol,

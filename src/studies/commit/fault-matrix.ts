@@ -96,7 +96,7 @@ export function measureScenarios(
       run(system, { seed: index + 1, scenario, parameters, trace: index === 0 }),
     ),
   );
-  const outcomes = runs.map((done) => ({ scenario: done.scenario, outcome: classify(done) }));
+  const outcomes = runs.map((result) => ({ scenario: result.scenario, outcome: classify(result) }));
   const found: Record<string, number> = {};
   for (const { outcome } of outcomes) found[outcome] = (found[outcome] ?? 0) + 1;
   const spans = runs.flatMap(({ metrics }) => metrics.spans.inDoubt ?? []);

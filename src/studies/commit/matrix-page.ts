@@ -149,7 +149,7 @@ const anchorOf = ({ fault, protocol }: AnyCell): string => `${fault}-${slug(prot
 /** Abort is neutral: it is safe, but no work was done. */
 const tones: Readonly<Record<string, Tone>> = { ok: 'holds', abort: 'neutral', blocks: 'unknown' };
 
-const coloured = (outcomes: string): Text =>
+const colourOutcomes = (outcomes: string): Text =>
   outcomes
     .split(' or ')
     .map((word, index) => [index === 0 ? '' : ' or ', withTone(tones[word] ?? 'violated', word)]);
@@ -170,7 +170,7 @@ function matrixTable(label: string, cells: readonly AnyCell[], faults: Faults): 
   const cellText = (fault: string, protocol: string): Text => {
     const one = cells.find((cell) => cell.fault === fault && cell.protocol === protocol);
     if (one === undefined || one.claimed.length === 0) return '–';
-    const found = link(`#${anchorOf(one)}`, coloured(observedText(one)));
+    const found = link(`#${anchorOf(one)}`, colourOutcomes(observedText(one)));
     return one.isEqual ? found : [found, withTone('violated', ` (expected: ${expectedText(one)})`)];
   };
   const columns = Object.entries(faults).map(([fault, { says }]) => ({
@@ -187,8 +187,8 @@ function matrixTable(label: string, cells: readonly AnyCell[], faults: Faults): 
   );
 }
 
-function costBlocks(prices: readonly ProtocolCostRow[]): readonly Block[] {
-  if (prices.length === 0) return [];
+function costBlocks(costs: readonly ProtocolCostRow[]): readonly Block[] {
+  if (costs.length === 0) return [];
   return [
     heading('What a commit costs without faults'),
     paragraph(
@@ -196,21 +196,16 @@ function costBlocks(prices: readonly ProtocolCostRow[]): readonly Block[] {
     ),
     rowsTable(
       ['protocol', 'messages', 'fsyncs', 'time (ms)'],
-      prices.map((row) => [
-        row.protocol,
-        row.messages,
-        row.forcedWrites,
-        row.answerMs ?? 'no data',
-      ]),
+      costs.map((row) => [row.protocol, row.messages, row.forcedWrites, row.answerMs ?? 'no data']),
     ),
   ];
 }
 
 function runBlocks(cells: readonly AnyCell[], faults: Faults, hasExplorer: boolean): Block[] {
   return Object.entries(faults).flatMap(([fault, { says }]) => {
-    const own = cells.filter((cell) => cell.fault === fault && cell.claimed.length > 0);
-    if (own.length === 0) return [];
-    return [heading(says, 3), ...own.map((cell) => cellDetails(cell, hasExplorer))];
+    const faultCells = cells.filter((cell) => cell.fault === fault && cell.claimed.length > 0);
+    if (faultCells.length === 0) return [];
+    return [heading(says, 3), ...faultCells.map((cell) => cellDetails(cell, hasExplorer))];
   });
 }
 

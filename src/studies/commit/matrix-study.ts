@@ -35,7 +35,7 @@ export async function matrixStudy(
   const seeds = quick ? 3 : isThorough ? 20 : 5;
   const commit = measureMatrix(protocols, seeds, (title) => progress(`faults of ${title}`, true));
   const consensus = systems === undefined ? measureConsensusMatrix(seeds) : [];
-  const prices = systems === undefined ? measureProtocolCosts(seed) : [];
+  const costs = systems === undefined ? measureProtocolCosts(seed) : [];
   const claims = quick
     ? []
     : checkClaims(protocols, { maxStates, triesMoreCopies: isThorough, progress });
@@ -46,13 +46,22 @@ export async function matrixStudy(
     ...claimCells(claims),
   ];
   const command = commandOf(systems?.join(' ') ?? '', quick).trim() + (full ? ' --full' : '');
-  const page = { commit, consensus, prices, claims, cells, seeds, command, hasExplorer: explorer };
+  const page = {
+    commit,
+    consensus,
+    prices: costs,
+    claims,
+    cells,
+    seeds,
+    command,
+    hasExplorer: explorer,
+  };
   return {
     document: await matrixPage(page),
     data: {
       matrix: commit.map(withoutRuns),
       claims: claims.map(({ replayed: _, ...row }) => row),
-      ...(systems === undefined && { consensusMatrix: consensus.map(withoutRuns), prices }),
+      ...(systems === undefined && { consensusMatrix: consensus.map(withoutRuns), prices: costs }),
     },
     cells,
     explored: [...commit, ...consensus].map(({ system }) => system),

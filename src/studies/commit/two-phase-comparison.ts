@@ -20,7 +20,7 @@ export interface TwoPhaseOptions {
   /** The systems whose explorer pages are written next to this one. */
   readonly explored: readonly string[];
   /** Called before each part, and during checks with the states found so far. */
-  readonly progress: (what: string, isNew: boolean) => void;
+  readonly progress: (message: string, isNew: boolean) => void;
 }
 
 /** What was measured and checked, as plain data. */
@@ -49,9 +49,9 @@ export async function compareTwoPhase(options: TwoPhaseOptions): Promise<Study<T
   const blocked = tracedRun('coordinator-crash');
   const cooperative = tracedRun('one-informed-cooperative');
   const verdicts = checkVerdicts(participants, options.maxStates, (index, progressSoFar) => {
-    const what = `check ${index + 1} of ${verdictChecks}`;
-    if (progressSoFar === undefined) progress(what, true);
-    else progress(`${what}: ${formatCount(progressSoFar.distinct)} states`, false);
+    const message = `check ${index + 1} of ${verdictChecks}`;
+    if (progressSoFar === undefined) progress(message, true);
+    else progress(`${message}: ${formatCount(progressSoFar.distinct)} states`, false);
   });
   progress('pictures and page', true);
   const cells = [
@@ -89,17 +89,17 @@ export async function compareTwoPhase(options: TwoPhaseOptions): Promise<Study<T
   return { document, data: { cost, doubt, verdicts, stories }, cells };
 }
 
-const bhgCost = 'Bernstein, Hadzilacos and Goodman 1987, 7.4, with acknowledgements';
+const costSource = 'Bernstein, Hadzilacos and Goodman 1987, 7.4, with acknowledgements';
 const scheduleSource = 'calculated from the protocol, with constant delays';
 
 function costCells(rows: readonly CostRow[]): readonly Cell[] {
   return rows.flatMap(({ participants, messages, forcedWrites, ...claimed }) => [
-    cell('cost', `messages, N = ${participants}`, claimed.messagesClaimed, bhgCost, messages),
+    cell('cost', `messages, N = ${participants}`, claimed.messagesClaimed, costSource, messages),
     cell(
       'cost',
       `forced writes, N = ${participants}`,
       claimed.forcedWritesClaimed,
-      bhgCost,
+      costSource,
       forcedWrites,
     ),
   ]);

@@ -35,30 +35,31 @@ interface CheckConfig {
   readonly claims: Readonly<Record<string, { readonly verdict: Verdict; readonly source: string }>>;
 }
 
-const bhg = (place: string): string => `Bernstein, Hadzilacos and Goodman 1987, ${place}`;
+const citeBernstein = (section: string): string =>
+  `Bernstein, Hadzilacos and Goodman 1987, ${section}`;
 const holds = (source: string) => ({ verdict: 'holds', source }) as const;
 
 const checks: readonly CheckConfig[] = [
   {
     system: twoPhaseCommit,
     claims: {
-      'AC1 agreement': holds(bhg('7.3')),
-      'AC2 finality': holds(bhg('7.3')),
-      'AC3 commit validity': holds(bhg('7.3')),
-      durability: holds(bhg('7.4, logging')),
-      'AC5 termination': holds(bhg('7.3')),
+      'AC1 agreement': holds(citeBernstein('7.3')),
+      'AC2 finality': holds(citeBernstein('7.3')),
+      'AC3 commit validity': holds(citeBernstein('7.3')),
+      durability: holds(citeBernstein('7.4, logging')),
+      'AC5 termination': holds(citeBernstein('7.3')),
     },
   },
   {
     system: twoPhaseCommit,
     timing: 'synchronous',
     scope: { crashes: 0, loss: false },
-    claims: { 'AC4 non-triviality': holds(bhg('7.3')) },
+    claims: { 'AC4 non-triviality': holds(citeBernstein('7.3')) },
   },
   {
     system: nonBlockingQuestion,
     claims: {
-      'non-blocking': { verdict: 'violated', source: bhg('7.4; Skeen 1981') },
+      'non-blocking': { verdict: 'violated', source: citeBernstein('7.4; Skeen 1981') },
     },
   },
 ];
@@ -66,14 +67,14 @@ const checks: readonly CheckConfig[] = [
 /** How many checks {@link checkVerdicts} makes, for a progress bar. */
 export const verdictChecks = checks.length;
 
-/** Runs the checks with this number of participants. `pulse` is called before and during each check. */
+/** Runs the checks with this number of participants. `onProgress` is called before and during each check. */
 export function checkVerdicts(
   participants: number,
   maxStates: number | undefined,
-  pulse: (index: number, progress: Progress | undefined) => void,
+  onProgress: (index: number, progress: Progress | undefined) => void,
 ): readonly VerdictRow[] {
   const rows = checks.flatMap((config, index) => {
-    pulse(index, undefined);
+    onProgress(index, undefined);
     const result = check(config.system, {
       parameters: { participants },
       ...(config.timing === undefined ? {} : { timing: config.timing }),
@@ -81,7 +82,7 @@ export function checkVerdicts(
       ...(maxStates === undefined ? {} : { maxStates }),
       stopAtViolation: false,
       pulse(progress) {
-        pulse(index, progress);
+        onProgress(index, progress);
         return true;
       },
     });

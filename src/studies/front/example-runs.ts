@@ -17,8 +17,8 @@ export function decisionsText({ end }: Run): string {
   const outcomes = { commit: 'committed', abort: 'aborted', none: 'still in doubt' };
   return Object.entries(outcomes)
     .flatMap(([decision, text]) => {
-      const own = participants.filter((one) => (decided[one] ?? 'none') === decision);
-      return own.length === 0 ? [] : `${joinWithAnd(own)} ${text}`;
+      const group = participants.filter((one) => (decided[one] ?? 'none') === decision);
+      return group.length === 0 ? [] : `${joinWithAnd(group)} ${text}`;
     })
     .join('; ');
 }
@@ -29,22 +29,22 @@ export function crashSlider(seed: Seed, explored: readonly string[]): Block {
   const frames = crashTimesMs.map((atMs) => {
     const faults = [{ fault: 'crash', node: 'coordinator', atMs }] as const;
     // The horizon is long enough for one timeout, and short enough for the diagram to fit on one screen.
-    const done = run(twoPhaseCommit, {
+    const result = run(twoPhaseCommit, {
       seed,
       scenario: 'fault-free',
       faults,
       horizonMs: 250,
       trace: true,
     });
-    const isBlocked = done.metrics.spans.inDoubt?.open !== 0;
+    const isBlocked = result.metrics.spans.inDoubt?.open !== 0;
     return {
       value: `${atMs} ms`,
       blocks: [
         paragraph([
-          withTone(isBlocked ? 'unknown' : 'holds', `${decisionsText(done)}.`),
-          openInExplorer(runFileOf(done), explored),
+          withTone(isBlocked ? 'unknown' : 'holds', `${decisionsText(result)}.`),
+          openInExplorer(runFileOf(result), explored),
         ]),
-        commitDiagram(done, `the coordinator crashes at ${atMs} ms`),
+        commitDiagram(result, `the coordinator crashes at ${atMs} ms`),
       ],
     };
   });
@@ -53,10 +53,10 @@ export function crashSlider(seed: Seed, explored: readonly string[]): Block {
 
 /** The example run in which three-phase commit reaches conflicting decisions during a partition. */
 export function splitBrainRun(explored: readonly string[]): Block {
-  const done = run(threePhaseCommit, { seed: 1, scenario: 'partition', trace: true });
-  return details(`One of these runs: ${decisionsText(done)}`, [
-    commitDiagram(done, 'three-phase commit in a partition'),
-    storyOf(done),
-    paragraph([decisionsText(done), '.', openInExplorer(runFileOf(done), explored)], 'note'),
+  const result = run(threePhaseCommit, { seed: 1, scenario: 'partition', trace: true });
+  return details(`One of these runs: ${decisionsText(result)}`, [
+    commitDiagram(result, 'three-phase commit in a partition'),
+    storyOf(result),
+    paragraph([decisionsText(result), '.', openInExplorer(runFileOf(result), explored)], 'note'),
   ]);
 }

@@ -19,11 +19,11 @@ import { commandLine } from '../../reports/page/study-page.ts';
 import type { ComparisonData } from '../comparison.ts';
 import { describeDeployment } from '../protocols/deployment.ts';
 import type { RowLinks } from '../protocols/protocol-links.ts';
-import { twoProblems } from '../protocols/protocol-study.ts';
+import { commitVersusConsensus } from '../protocols/protocol-study.ts';
 import { methodNotes, protocolTable } from '../protocols/protocol-table.ts';
+import { evidenceBlocks } from './evidence.ts';
 import { type PageEntry, pageIndex } from './page-index.ts';
 import { findingsOf, type Topic, topics } from './topics.ts';
-import { trustBlocks } from './trust.ts';
 
 export interface FrontPageData {
   readonly data: ComparisonData;
@@ -64,7 +64,7 @@ export async function frontPage(page: FrontPageData): Promise<Document> {
       ...overviewBlocks(page),
       ...(isEarly
         ? [paragraph('The studies are still running. Reload this page in a minute.', 'equal')]
-        : [...findings, ...trustBlocks(data), ...indexBlocks(page)]),
+        : [...findings, ...evidenceBlocks(data), ...indexBlocks(page)]),
     ],
     footer: [
       ['Written by ', commandLine(`compare --out report${flags}`), ', which ', code('npm start')],
@@ -87,7 +87,7 @@ export async function frontPage(page: FrontPageData): Promise<Document> {
 function overviewBlocks({ data: { protocols, claims }, links }: FrontPageData): Block[] {
   if (protocols === undefined) return [];
   return [
-    paragraph(twoProblems, 'lead'),
+    paragraph(commitVersusConsensus, 'lead'),
     figure(
       [protocolTable(protocols, { runs: links, hasChecks: claims.length > 0 })],
       [
@@ -156,7 +156,7 @@ function findingsFile(data: ComparisonData): Text {
   ]);
   const [file] = markdownFiles('findings', {
     title: 'Findings',
-    blocks: [...blocks, ...trustBlocks(data)],
+    blocks: [...blocks, ...evidenceBlocks(data)],
     footer: 'Written by Counterpoint.',
   });
   return { kind: 'download', name: 'findings.md', content: file?.text ?? '' };

@@ -8,7 +8,7 @@ import {
   type Comparison,
   type ComparisonData,
   type PlainOptions,
-  rendered,
+  renderPages,
 } from '../comparison.ts';
 import { incidentNames, mergeIncidents } from '../incidents/incident-figures.ts';
 import { deploymentFrom } from '../protocols/deployment.ts';
@@ -132,14 +132,14 @@ export async function withFrontPage(
       isEarly: true,
       explored: tableSystems,
     });
-    await options.early(rendered(frontFile, page).pages);
+    await options.early(renderPages(frontFile, page).pages);
   }
 
   const commit = await compare(
     { ...options, progress: ({ what, done, of }) => done < of && work.report(what, done, of) },
     commitFiles[0],
   );
-  await options.whenIdle?.((what) => work.report(what, 1, 1));
+  await options.whenIdle?.((message) => work.report(message, 1, 1));
   const results: Comparison[] = [];
   for (const [index, job] of jobs.entries()) {
     work.report(`the study of ${job.study.name}`, 1, 1);
@@ -169,7 +169,7 @@ export async function withFrontPage(
     ...new Set([...tableSystems, ...[commit, ...others].flatMap((one) => one.explored)]),
   ];
   const files = pages.map(({ file }) => file);
-  const index = rendered(
+  const index = renderPages(
     frontFile,
     await frontPage({ ...shared, data, files, isEarly: false, explored }),
   );
@@ -189,7 +189,7 @@ export async function withFrontPage(
 }
 
 /** The approximate CPU seconds of this thread's own work: the protocol table and the commit studies. */
-const ownWeight = 30;
+const mainThreadWeight = 30;
 
 /** Starts the jobs in other threads, if possible, and reports the overall progress. */
 function startJobs(jobs: readonly Job[], options: CompareOptions) {
@@ -203,15 +203,17 @@ function startJobs(jobs: readonly Job[], options: CompareOptions) {
     );
   const weightOf = (share: (index: number) => number): number =>
     jobs.reduce((sum, { weight }, index) => sum + share(index) * weight, 0);
-  const report = (what: string, done = 0, total = 1): void =>
+  const report = (message: string, done = 0, total = 1): void =>
     options.progress?.({
-      what,
+      what: message,
       get done() {
         const shares = options.doneElsewhere?.();
-        const elsewhere = weightOf((index) => (finished.has(index) ? 1 : (shares?.[index] ?? 0)));
-        return (ownWeight * done) / total + elsewhere;
+        const workerWeight = weightOf((index) =>
+          finished.has(index) ? 1 : (shares?.[index] ?? 0),
+        );
+        return (mainThreadWeight * done) / total + workerWeight;
       },
-      of: ownWeight + weightOf(() => 1),
+      of: mainThreadWeight + weightOf(() => 1),
     });
   return { started, finished, report };
 }
@@ -232,7 +234,7 @@ async function mergeJobs(
   const study = await mergeIncidents(measured, options);
   const { data, cells, files } = study;
   const { document } = options.explorer ? withExample('incidents', study) : study;
-  const page = rendered('incidents.html', document);
+  const page = renderPages('incidents.html', document);
   return {
     ...first,
     pages: page.pages,

@@ -18,11 +18,13 @@ export function orderFinding({ orders, seed }: ComparisonData): Finding | undefi
   const found = contrast('coordination', armOf(saga), armOf(locking), locking.difference.rowLockMs);
   if (found?.sign !== 'more') return undefined;
   const values = [locking.perOrder.rowLockMs, saga.perOrder.rowLockMs, saga.perOrder.inDoubtMs];
-  const [long, short, exposed] = values.map(({ mean }) => `${mean.toFixed(mean < 10 ? 1 : 0)} ms`);
+  const [lockingLockMs, sagaLockMs, exposed] = values.map(
+    ({ mean }) => `${mean.toFixed(mean < 10 ? 1 : 0)} ms`,
+  );
   return {
     id: 'locks',
     title: 'A saga holds locks for less time than two-phase commit, and gives up isolation',
-    says: `An order locked each row for ${long} on average with two-phase commit, and for ${short} with a saga. In exchange, other orders could read the saga’s steps for ${exposed} while they might still be compensated, and every such step needs a compensation.`,
+    says: `An order locked each row for ${lockingLockMs} on average with two-phase commit, and for ${sagaLockMs} with a saga. In exchange, other orders could read the saga’s steps for ${exposed} while they might still be compensated, and every such step needs a compensation.`,
     basis: `${sampleText(orders.runs, seed)}. ${intervalsText(values, 'ms')}`,
     command: 'compare orders --quick',
     contrasts: [found],

@@ -5,7 +5,7 @@ import type { Block } from '../../reports/page/document.ts';
 import { detectionChart } from '../alerts/alert-study-page.ts';
 import type { ComparisonData } from '../comparison.ts';
 import { policiesChart } from '../incidents/incident-charts.ts';
-import { outageChart, placeChart } from '../latency/latency-charts.ts';
+import { outageChart, placementChart } from '../latency/latency-charts.ts';
 import { responsesCaption, responsesChart } from '../orchestrators/orchestrator-page.ts';
 import { locksChart } from '../orders/order-page.ts';
 import { failoverChart } from '../validation/validation-page.ts';
@@ -72,7 +72,7 @@ export const topics: readonly Topic[] = [
     picture: ({ latency }) =>
       chartIfAny(
         'Latency on two continents',
-        latency && placeChart(latency.places, 'two continents'),
+        latency && placementChart(latency.places, 'two continents'),
       ),
     legend: 'Short lines: the formulas of the papers for the measured latencies.',
     data: ({ latency }) => latency?.places,

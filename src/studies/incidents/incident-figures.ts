@@ -98,8 +98,8 @@ function rowOf(
 ): IncidentRow {
   const { percentilesMs } = distributions.latency ?? {};
   const baseline = baselineOf(policy);
-  const [own, none] = [slices.get(policy), slices.get('none')];
-  const full = fullShares(own);
+  const [policySlice, noPolicySlice] = [slices.get(policy), slices.get('none')];
+  const full = fullShares(policySlice);
   const before = fullShares(slices.get(baseline ?? ''));
   const [degraded, arrived] = [figures['operations.degraded'], figures['operations.arrived']];
   return {
@@ -115,8 +115,8 @@ function rowOf(
     attempts: figures['ratios.attempts a request'],
     amplification: figures['ratios.amplification'],
     gain:
-      own && none && own !== none
-        ? differencesOf([none], [own])['availability.inRequests']
+      policySlice && noPolicySlice && policySlice !== noPolicySlice
+        ? differencesOf([noPolicySlice], [policySlice])['availability.inRequests']
         : undefined,
     baseline,
     effect: estimate(full.slice(0, before.length).map((share, run) => share - (before[run] ?? 0))),
@@ -159,9 +159,9 @@ const quantities = {
 function cellOf(claim: IncidentClaim, difference: Estimate | undefined): Cell {
   const { scenario, policy, beside, figure, is, source } = claim;
   const { name, scale, digits, unit } = quantities[figure];
-  const what = `${scenario}, ${policy} against ${beside}: ${name}`;
+  const label = `${scenario}, ${policy} against ${beside}: ${name}`;
   if (difference === undefined)
-    return toleratedCell('incidents', what, is, source, 'no data', false);
+    return toleratedCell('incidents', label, is, source, 'no data', false);
   const { mean, low, high } = difference;
   const format = (value: number): string => (scale * value).toFixed(digits);
   const interval = low === null || high === null ? '' : ` (${format(low)} to ${format(high)})`;
@@ -170,7 +170,7 @@ function cellOf(claim: IncidentClaim, difference: Estimate | undefined): Cell {
   const isEqual = is === 'not less' ? sign !== 'less' : sign === is;
   const hasClaimedSign = is === 'less' ? mean < 0 : mean > 0;
   return unlessUncertain(
-    toleratedCell('incidents', what, is, source, found, isEqual),
+    toleratedCell('incidents', label, is, source, found, isEqual),
     sign === undefined && hasClaimedSign,
   );
 }

@@ -89,30 +89,30 @@ function retrySentence(rows: readonly IncidentRow[]): string {
 }
 
 function incidentDetails(scenario: string, { rows, seed }: IncidentPageData): Block {
-  const own = rows.filter((row) => row.scenario === scenario);
+  const scenarioRows = rows.filter((row) => row.scenario === scenario);
   const { description } = scenarios[scenario as keyof typeof scenarios];
   const number = (head: string, cell: (row: IncidentRow) => Text) => ({
     head,
     isNumber: true,
     cell,
   });
-  const example = own.at(-1);
+  const example = scenarioRows.at(-1);
   const policy = shellCommand([`policy=${example?.policy ?? 'none'}`]);
   return details(incidentLabel(scenario), [
     paragraph(description),
     table(
       `Policies in the incident ${scenario}`,
-      own,
+      scenarioRows,
       [
         { head: 'policies', cell: (row) => code(row.policy) },
         { head: 'runs', cell: ({ full }) => full?.n ?? 0 },
-        number('availability (%)', ({ full }) => estimated(full, 1, 100)),
+        number('availability (%)', ({ full }) => formatEstimate(full, 1, 100)),
         number('effect', ({ effect }) => effectText(effect)),
-        number('degraded (%)', ({ degraded }) => rounded(degraded && 100 * degraded)),
-        number('p50 (ms)', ({ p50Ms }) => rounded(p50Ms)),
-        number('p99 (ms)', ({ p99Ms }) => rounded(p99Ms)),
-        number('attempts per request', ({ attempts }) => estimated(attempts, 2)),
-        number('calls per request', ({ amplification }) => estimated(amplification, 2)),
+        number('degraded (%)', ({ degraded }) => formatRounded(degraded && 100 * degraded)),
+        number('p50 (ms)', ({ p50Ms }) => formatRounded(p50Ms)),
+        number('p99 (ms)', ({ p99Ms }) => formatRounded(p99Ms)),
+        number('attempts per request', ({ attempts }) => formatEstimate(attempts, 2)),
+        number('calls per request', ({ amplification }) => formatEstimate(amplification, 2)),
       ],
       { isWide: true },
     ),
@@ -135,7 +135,7 @@ function effectText(effect: Estimate | undefined): Text {
   return sign === undefined ? text : withTone(sign === 'more' ? 'holds' : 'unknown', text);
 }
 
-const estimated = (value: Estimate | undefined, digits: number, scale = 1): string =>
+const formatEstimate = (value: Estimate | undefined, digits: number, scale = 1): string =>
   value === undefined ? 'no data' : plusMinus(value, digits, scale);
 
-const rounded = (value: number | undefined): string => value?.toFixed(0) ?? 'no data';
+const formatRounded = (value: number | undefined): string => value?.toFixed(0) ?? 'no data';

@@ -1,7 +1,7 @@
 /** The charts of the page on latency. A protocol has one colour and one shape in all of them. */
 import type { TopLevelSpec } from 'vega-lite';
 import { colour } from '../../reports/page/palette.ts';
-import type { DelayRow, LossRow, PlaceRow, ThroughputRow } from './measure-latency.ts';
+import type { DelayRow, LossRow, PlacementRow, ThroughputRow } from './measure-latency.ts';
 import { binMs, failureDurationMs, type OutageRow } from './measure-outage.ts';
 
 const protocolStyles = {
@@ -19,12 +19,12 @@ function series(rows: readonly { readonly protocol: string }[]) {
     visible.has(name),
   ) as (keyof typeof protocolStyles)[];
   const shared = { field: 'protocol', type: 'nominal', sort: null } as const;
-  const scaled = (part: 0 | 1) => ({
+  const channel = (part: 0 | 1) => ({
     ...shared,
     legend: { columns: 2, columnPadding: 14 },
     scale: { domain, range: domain.map((name) => protocolStyles[name][part]) },
   });
-  return { color: scaled(0), shape: scaled(1), offset: { ...shared, sort: domain } } as const;
+  return { color: channel(0), shape: channel(1), offset: { ...shared, sort: domain } } as const;
 }
 
 const interval = (
@@ -88,10 +88,13 @@ export function delayChart(rows: readonly DelayRow[]): TopLevelSpec {
 }
 
 /** The chart of latency by cluster size for one placement. Points are simulated; short lines are the formula. */
-export function placeChart(rows: readonly PlaceRow[], place: PlaceRow['place']): TopLevelSpec {
+export function placementChart(
+  rows: readonly PlacementRow[],
+  placement: PlacementRow['place'],
+): TopLevelSpec {
   const { color, shape, offset } = series(rows);
   const values = rows
-    .filter((row) => row.place === place)
+    .filter((row) => row.place === placement)
     .map(({ protocol, nodes, expectedMs, foundMs }) => ({
       protocol,
       nodes,
@@ -107,7 +110,7 @@ export function placeChart(rows: readonly PlaceRow[], place: PlaceRow['place']):
       scale: { zero: true, nice: true },
     }) as const;
   return {
-    title: place,
+    title: placement,
     data: { values },
     width: 300,
     height: 230,
@@ -214,8 +217,8 @@ export function throughputChart(
 
 /** The chart of successful requests over time, with one row of bars per protocol. The band marks the failure. */
 export function outageChart(rows: readonly OutageRow[], outage: OutageRow['outage']): TopLevelSpec {
-  const own = rows.filter((row) => row.outage === outage);
-  const values = own.flatMap(({ protocol, answered }) =>
+  const outageRows = rows.filter((row) => row.outage === outage);
+  const values = outageRows.flatMap(({ protocol, answered }) =>
     answered.map(({ fromMs, share }) => ({
       protocol,
       fromMs,
@@ -237,7 +240,7 @@ export function outageChart(rows: readonly OutageRow[], outage: OutageRow['outag
       row: {
         field: 'protocol',
         type: 'nominal',
-        sort: own.map(({ protocol }) => protocol),
+        sort: outageRows.map(({ protocol }) => protocol),
         title: null,
         header: { labelAnchor: 'start', labelOrient: 'top', labelPadding: 2 },
       },

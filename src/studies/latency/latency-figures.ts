@@ -9,7 +9,7 @@ import {
   delayChart,
   lossChart,
   outageChart,
-  placeChart,
+  placementChart,
   throughputChart,
 } from './latency-charts.ts';
 import { latencyProtocols, throughputCases } from './latency-protocols.ts';
@@ -23,10 +23,10 @@ import {
   lossNodes,
   measureDelay,
   measureLoss,
-  measurePlace,
+  measurePlacement,
   measureThroughput,
-  type PlaceRow,
-  places,
+  type PlacementRow,
+  placements,
   sizes,
   type ThroughputRow,
 } from './measure-latency.ts';
@@ -35,7 +35,7 @@ import { deadlineMs, measureOutage, type OutageRow, outages, services } from './
 /** The data of the page. */
 export interface LatencyData {
   readonly delays: readonly DelayRow[];
-  readonly places: readonly PlaceRow[];
+  readonly places: readonly PlacementRow[];
   readonly losses: readonly LossRow[];
   readonly throughput: readonly ThroughputRow[];
   readonly outages: readonly OutageRow[];
@@ -44,7 +44,7 @@ export interface LatencyData {
 /** The number of progress steps that {@link latencyFigures} reports. */
 export const latencyParts = 6;
 
-const texts = {
+const pageText = {
   title: 'Latency, throughput and outages',
   summary: [
     'The latency of a protocol is its round trips plus its fsyncs, and each round waits either for all nodes or for a majority.',
@@ -81,9 +81,9 @@ export async function latencyFigures(options: StudyOptions): Promise<Study<Laten
     delaysMs.map((delayMs) => measureDelay(one, delayMs, seed)),
   );
   progress('time by distance', true);
-  const byPlace = latencyProtocols.flatMap((one) =>
-    places.flatMap((place) =>
-      sizes.map((nodes) => measurePlace(one, place, nodes, samples.places)),
+  const byPlacement = latencyProtocols.flatMap((one) =>
+    placements.flatMap((placement) =>
+      sizes.map((nodes) => measurePlacement(one, placement, nodes, samples.places)),
     ),
   );
   progress('time with losses', true);
@@ -111,13 +111,13 @@ export async function latencyFigures(options: StudyOptions): Promise<Study<Laten
   progress('latency as a page', true);
   const data: LatencyData = {
     delays,
-    places: byPlace,
+    places: byPlacement,
     losses: byLoss,
     throughput,
     outages: byOutage,
   };
   const cells = cellsOf(data);
-  const { title, summary } = texts;
+  const { title, summary } = pageText;
   const sections = await sectionsOf(data, samples);
   const document = studyPage({
     title,
@@ -135,28 +135,30 @@ interface Sample {
 }
 
 async function sectionsOf(
-  { delays, places: byPlace, losses: byLoss, throughput, outages: byOutage }: LatencyData,
+  { delays, places: byPlacement, losses: byLoss, throughput, outages: byOutage }: LatencyData,
   samples: Readonly<
     Record<'places' | 'losses' | 'throughput' | 'lossyThroughput' | 'outages', Sample>
   >,
 ): Promise<readonly [Section, ...Section[]]> {
-  const basis = ({ runs, seed }: Sample): string =>
+  const sampleNote = ({ runs, seed }: Sample): string =>
     `n = ${runs} runs each, seeds ${seed}/1 to ${seed}/${runs}, with 95 % confidence intervals`;
   const byClients = throughput.filter(({ loss }) => loss === 0);
   const withLoss = throughput.filter(({ clients }) => clients === 4);
   return [
     {
       heading: 'By distance and number of nodes',
-      text: texts.places,
+      text: pageText.places,
       charts: await Promise.all(
-        places.map((place) => chart(placeChart(byPlace, place), `Time in ${place}`)),
+        placements.map((placement) =>
+          chart(placementChart(byPlacement, placement), `Time in ${placement}`),
+        ),
       ),
-      caption: `Marks: simulated, ${basis(samples.places)}. Short lines: the formula, from the mean latencies. Regions, the leader’s first: ${byPlace.findLast(({ place }) => place === 'two continents')?.regions.join(', ')}; measured 2020-06-05, source github.com/vitorenesduarte/fantoch.`,
+      caption: `Marks: simulated, ${sampleNote(samples.places)}. Short lines: the formula, from the mean latencies. Regions, the leader’s first: ${byPlacement.findLast(({ place }) => place === 'two continents')?.regions.join(', ')}; measured 2020-06-05, source github.com/vitorenesduarte/fantoch.`,
       file: 'places.json',
-      data: byPlace,
+      data: byPlacement,
       table: rowsTable(
         ['protocol', 'place', 'nodes', 'formula (ms)', 'simulated (ms)', '95 % CI'],
-        byPlace.map((row) => [
+        byPlacement.map((row) => [
           row.protocol,
           row.place,
           row.nodes,
@@ -168,7 +170,7 @@ async function sectionsOf(
     },
     {
       heading: 'By message delay',
-      text: texts.delays,
+      text: pageText.delays,
       charts: [await chart(delayChart(delays), 'Latency by message delay')],
       caption: `Points: simulated, three nodes, seed ${samples.places.seed}, constant delays. Lines: the formulas.`,
       file: 'delays.json',
@@ -180,9 +182,9 @@ async function sectionsOf(
     },
     {
       heading: 'By message loss',
-      text: texts.losses,
+      text: pageText.losses,
       charts: [await chart(lossChart(byLoss), 'Operations without a timeout by loss')],
-      caption: `Marks: simulated, ${basis(samples.losses)}. Lines: the binomial formula.`,
+      caption: `Marks: simulated, ${sampleNote(samples.losses)}. Lines: the binomial formula.`,
       file: 'losses.json',
       data: byLoss,
       table: rowsTable(
@@ -198,12 +200,12 @@ async function sectionsOf(
     },
     {
       heading: 'Throughput',
-      text: texts.throughput,
+      text: pageText.throughput,
       charts: [
         await chart(throughputChart(byClients, 'clients'), 'Throughput by clients'),
         await chart(throughputChart(withLoss, 'loss'), 'Throughput by loss'),
       ],
-      caption: `Simulated, ${basis(samples.throughput)}. The chart by loss has four clients, and ${samples.lossyThroughput.runs} runs for each point with loss.`,
+      caption: `Simulated, ${sampleNote(samples.throughput)}. The chart by loss has four clients, and ${samples.lossyThroughput.runs} runs for each point with loss.`,
       file: 'throughput.json',
       data: throughput,
       table: rowsTable(
@@ -219,13 +221,13 @@ async function sectionsOf(
     },
     {
       heading: 'While the leader fails',
-      text: texts.outages,
+      text: pageText.outages,
       charts: await Promise.all(
         outages.map((outage) =>
           chart(outageChart(byOutage, outage), `Successful requests around a ${outage}`),
         ),
       ),
-      caption: `Simulated, ${basis(samples.outages)} in the table. Grey: the time of the failure.`,
+      caption: `Simulated, ${sampleNote(samples.outages)} in the table. Grey: the time of the failure.`,
       file: 'outages.json',
       data: byOutage,
       table: rowsTable(
@@ -251,7 +253,7 @@ function intervalText({ low, high }: Estimate, digits: number): string {
 /** Latency jitter may move the mean away from the formula by this share. */
 const relativeTolerance = 0.05;
 
-function cellsOf({ delays, places: byPlace, losses: byLoss }: LatencyData): readonly Cell[] {
+function cellsOf({ delays, places: byPlacement, losses: byLoss }: LatencyData): readonly Cell[] {
   const sourceOf = (protocol: string): string =>
     latencyProtocols.find(({ name }) => name === protocol)?.source ?? '';
   return [
@@ -265,7 +267,7 @@ function cellsOf({ delays, places: byPlace, losses: byLoss }: LatencyData): read
         foundMs !== null && Math.abs(foundMs - expectedMs) < 0.01,
       ),
     ),
-    ...byPlace.map(({ protocol, place, nodes, expectedMs, foundMs }) => {
+    ...byPlacement.map(({ protocol, place, nodes, expectedMs, foundMs }) => {
       const spread = (foundMs.high ?? foundMs.mean) - foundMs.mean;
       const excess = Math.abs(foundMs.mean - expectedMs) - relativeTolerance * expectedMs;
       const compared = toleratedCell(

@@ -33,14 +33,14 @@ export interface LatencyProtocol {
   readonly client?: { readonly id: NodeId; readonly fromMs: number };
 }
 
-const numbered = (name: string, from: number, to: number): readonly string[] =>
+const numberedNames = (name: string, from: number, to: number): readonly string[] =>
   Array.from({ length: to - from + 1 }, (_, index) => `${name}${from + index}`);
 
 const commitRoles = (nodes: number) => ({
   leader: 'coordinator',
-  others: numbered('p', 1, nodes - 1),
+  others: numberedNames('p', 1, nodes - 1),
 });
-const serverRoles = (nodes: number) => ({ leader: 's1', others: numbered('s', 2, nodes) });
+const serverRoles = (nodes: number) => ({ leader: 's1', others: numberedNames('s', 2, nodes) });
 
 export const latencyProtocols: readonly LatencyProtocol[] = [
   {
@@ -147,15 +147,18 @@ export function expectedMs(
 /** The probability that no timeout is needed, if each message is lost with this probability. */
 export function probabilityInTime(protocol: LatencyProtocol, nodes: number, loss: number): number {
   const others = nodes - 1;
-  const responds = (1 - loss) ** 2;
+  const responseProbability = (1 - loss) ** 2;
   let quorum = 0;
   for (let count = responsesNeeded(protocol, nodes); count <= others; count++)
-    quorum += choose(others, count) * responds ** count * (1 - responds) ** (others - count);
+    quorum +=
+      choose(others, count) *
+      responseProbability ** count *
+      (1 - responseProbability) ** (others - count);
   return quorum ** protocol.rounds;
 }
 
-function choose(of: number, count: number): number {
+function choose(total: number, count: number): number {
   let result = 1;
-  for (let index = 1; index <= count; index++) result *= (of - count + index) / index;
+  for (let index = 1; index <= count; index++) result *= (total - count + index) / index;
   return result;
 }

@@ -97,10 +97,10 @@ export function measureDelay(protocol: LatencyProtocol, delayMs: number, seed: S
   };
 }
 
-export type Place = 'one data centre' | 'two continents';
+export type Placement = 'one data centre' | 'two continents';
 
 /** The region of each node, leader first. All round trips are shorter than the timeouts of the protocols. */
-const regionsOf: Readonly<Record<Place, (nodes: number) => readonly string[]>> = {
+const regionsOf: Readonly<Record<Placement, (nodes: number) => readonly string[]>> = {
   'one data centre': (nodes) => Array(nodes).fill('us-east-1'),
   'two continents': (nodes) =>
     [
@@ -114,13 +114,13 @@ const regionsOf: Readonly<Record<Place, (nodes: number) => readonly string[]>> =
     ].slice(0, nodes),
 };
 
-export const places = Object.keys(regionsOf) as readonly Place[];
+export const placements = Object.keys(regionsOf) as readonly Placement[];
 export const sizes = [3, 5, 7] as const;
 
 /** The latency of one operation when the nodes are placed in regions with real-world latencies. */
-export interface PlaceRow {
+export interface PlacementRow {
   readonly protocol: string;
-  readonly place: Place;
+  readonly place: Placement;
   readonly nodes: number;
   readonly regions: readonly string[];
   /** The latency that the formula predicts from the mean link latencies. */
@@ -128,17 +128,19 @@ export interface PlaceRow {
   readonly foundMs: Estimate;
 }
 
-export function measurePlace(
+export function measurePlacement(
   protocol: LatencyProtocol,
-  place: Place,
+  place: Placement,
   nodes: number,
   { runs, seed }: { readonly runs: number; readonly seed: Seed },
-): PlaceRow {
+): PlacementRow {
   const { leader, others } = protocol.roles(nodes);
   const chosen = regionsOf[place](nodes);
-  const located = [leader, ...others].map((id, index) => [id, chosen[index] as string] as const);
-  const otherwise = chosen[0] as string;
-  const latency = regions(Object.fromEntries(located), { otherwise });
+  const nodeRegions = [leader, ...others].map(
+    (id, index) => [id, chosen[index] as string] as const,
+  );
+  const defaultRegion = chosen[0] as string;
+  const latency = regions(Object.fromEntries(nodeRegions), { otherwise: defaultRegion });
   const expected = expectedMs(protocol, roundTripsMs(latency, leader, others), fsyncMs);
   const found = seedsOf(seed, runs).flatMap((one) => {
     const { meanMs } = measure(protocol, {
@@ -149,8 +151,8 @@ export function measurePlace(
     }).latency;
     return meanMs === null ? [] : [meanMs];
   });
-  const foundMs = estimate(found);
-  if (foundMs?.n !== runs)
+  const measuredMs = estimate(found);
+  if (measuredMs?.n !== runs)
     throw new Error(`invariant broken: ${protocol.name} did not respond without a fault`);
   return {
     protocol: protocol.name,
@@ -158,7 +160,7 @@ export function measurePlace(
     nodes,
     regions: chosen,
     expectedMs: expected,
-    foundMs,
+    foundMs: measuredMs,
   };
 }
 

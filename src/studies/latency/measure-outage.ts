@@ -141,8 +141,8 @@ export function measureOutage(
     (_, bin) => firstMs + bin * binMs,
   );
   const shareIn = (requests: readonly Request[], fromMs: number): number => {
-    const own = requests.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + binMs);
-    return own.filter(isInTime).length / own.length;
+    const binRequests = requests.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + binMs);
+    return binRequests.filter(isInTime).length / binRequests.length;
   };
   const recoveriesMs = all.map((requests) => {
     const responsesMs = requests.flatMap(({ atMs, respondedMs }) =>

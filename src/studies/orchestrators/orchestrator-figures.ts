@@ -68,7 +68,7 @@ export async function orchestratorFigures({
 }
 
 function summarize(faultCase: FaultCase, samples: readonly OrchestratorRun[]): FaultCaseRow {
-  const silences = samples.flatMap(({ silenceMs }) => (silenceMs === null ? [] : [silenceMs]));
+  const gapsMs = samples.flatMap(({ silenceMs }) => (silenceMs === null ? [] : [silenceMs]));
   const histogram = Array.from({ length: arrivalWindowMs / binMs }, (_, bin) => {
     const isInBin = (atMs: number) => Math.floor(atMs / binMs) === bin;
     const total = samples.reduce((sum, one) => sum + one.responsesMs.filter(isInBin).length, 0);
@@ -78,16 +78,16 @@ function summarize(faultCase: FaultCase, samples: readonly OrchestratorRun[]): F
   return {
     happening: faultCase,
     runs: samples.length,
-    silenceMs: silences.length === 0 ? null : (estimate(silences) as Estimate),
-    stopped: samples.length - silences.length,
+    silenceMs: gapsMs.length === 0 ? null : (estimate(gapsMs) as Estimate),
+    stopped: samples.length - gapsMs.length,
     violated: violated.length,
     property: violated[0] ?? null,
     answers: histogram,
   };
 }
 
-const gray = 'Gray and Lamport 2006, sections 1 and 3';
-const skeen = 'Skeen 1981; Bernstein, Hadzilacos and Goodman 1987, section 7.5';
+const graySource = 'Gray and Lamport 2006, sections 1 and 3';
+const skeenSource = 'Skeen 1981; Bernstein, Hadzilacos and Goodman 1987, section 7.5';
 
 /**
  * Every crash must be detected. Where a formula applies, the number of false suspicions must be within four standard
@@ -105,8 +105,8 @@ function detectorCells(
     // Allow four Poisson standard deviations, plus one because the expected count can be far below one.
     return Math.abs(wrongPerHour * hours - expected) <= 4 * Math.sqrt(expected) + 1;
   };
-  const cell = (what: string, claim: string, source: string, isTrue: boolean): Cell =>
-    toleratedCell('orchestrators', what, claim, source, isTrue ? claim : `not ${claim}`, isTrue);
+  const cell = (label: string, claim: string, source: string, isTrue: boolean): Cell =>
+    toleratedCell('orchestrators', label, claim, source, isTrue ? claim : `not ${claim}`, isTrue);
   return [
     cell(
       'every crash',
@@ -127,10 +127,10 @@ function detectorCells(
 function protocolCells(rows: readonly DesignRow[]): readonly Cell[] {
   const findCase = (design: Design, faultCase: FaultCase): FaultCaseRow | undefined =>
     rows.find((row) => row.way === design)?.happenings.find((row) => row.happening === faultCase);
-  const cell = (what: string, claim: string, source: string, isTrue: boolean | undefined): Cell =>
+  const cell = (label: string, claim: string, source: string, isTrue: boolean | undefined): Cell =>
     toleratedCell(
       'orchestrators',
-      what,
+      label,
       claim,
       source,
       isTrue === undefined ? 'no data' : isTrue ? claim : `not ${claim}`,
@@ -145,16 +145,21 @@ function protocolCells(rows: readonly DesignRow[]): readonly Cell[] {
     cell(
       'raft and paxos, any fault of one replica',
       'safe and available',
-      gray,
+      graySource,
       majorities.length === 2 &&
         majorities.every((row) => row.happenings.every(isSafeAndAvailable)),
     ),
     cell(
       '2pc, one replica stays down',
       'blocked',
-      gray,
+      graySource,
       permanentCrash && permanentCrash.stopped > 0 && permanentCrash.silenceMs === null,
     ),
-    cell('3pc, one replica partitioned', 'split brain', skeen, partition && partition.violated > 0),
+    cell(
+      '3pc, one replica partitioned',
+      'split brain',
+      skeenSource,
+      partition && partition.violated > 0,
+    ),
   ];
 }

@@ -128,11 +128,11 @@ export function responsesChart(rows: readonly DesignRow[]): TopLevelSpec {
   const firstMs = 500;
   const values = rows.flatMap(({ way, happenings }) =>
     (happenings.find(({ happening }) => happening === 'crash')?.answers ?? [])
-      .map((answers, bin) => ({
+      .map((responses, bin) => ({
         design: designNames[way],
         atMs: bin * binMs,
         toMs: (bin + 1) * binMs,
-        answers,
+        answers: responses,
       }))
       .filter(({ atMs }) => atMs >= firstMs),
   );

@@ -33,8 +33,8 @@ export const assumptionSpecs = {
 export type Assumptions = Readonly<Record<keyof typeof assumptionSpecs, number>>;
 
 /** All assumptions, with defaults. Throws a {@link UserError} for an unknown name or an invalid value. */
-export function assumptionsFrom(given: Readonly<Record<string, unknown>>): Assumptions {
-  const values = parameterValues(assumptionSpecs, given, 'orders') as Assumptions;
+export function assumptionsFrom(settings: Readonly<Record<string, unknown>>): Assumptions {
+  const values = parameterValues(assumptionSpecs, settings, 'orders') as Assumptions;
   const { p50Ms, p95Ms, p99Ms } = values;
   if (p50Ms > p95Ms || p95Ms > p99Ms)
     throw new UserError(
@@ -55,7 +55,7 @@ export function latencyDistribution({
   p99Ms,
 }: Pick<Assumptions, 'p50Ms' | 'p95Ms' | 'p99Ms'>): Distribution {
   const [toP95, toP99] = [Math.log(0.5 / 0.05), Math.log(0.05 / 0.01)];
-  const above = (p: number): number => {
+  const upperQuantile = (p: number): number => {
     const depth = Math.log(0.5 / (1 - p));
     return depth <= toP95
       ? p50Ms * (p95Ms / p50Ms) ** (depth / toP95)
@@ -64,7 +64,7 @@ export function latencyDistribution({
   return empirical(
     Array.from({ length: samples }, (_, index) => {
       const p = (index + 0.5) / samples;
-      const ms = p >= 0.5 ? above(p) : p50Ms ** 2 / above(1 - p);
+      const ms = p >= 0.5 ? upperQuantile(p) : p50Ms ** 2 / upperQuantile(1 - p);
       return Math.round(ms * 1000) / 1000;
     }),
   );

@@ -38,11 +38,11 @@ export async function orderFigures(options: StudyOptions): Promise<Study<OrderDa
     );
   }
   const baseline = samples.get('saga') ?? [];
-  const rows = [...samples].map(([coordination, own]) =>
-    rowOf(coordination, own, baseline, assumptions),
+  const rows = [...samples].map(([coordination, designSamples]) =>
+    rowOf(coordination, designSamples, baseline, assumptions),
   );
-  const quietOrders = baseline.reduce((sum, { faultFree }) => sum + faultFree.totals.orders, 0);
-  const data: OrderData = { assumptions, runs, quietOrders, rows };
+  const faultFreeOrders = baseline.reduce((sum, { faultFree }) => sum + faultFree.totals.orders, 0);
+  const data: OrderData = { assumptions, runs, quietOrders: faultFreeOrders, rows };
   const cells = cellsOf(rows);
   return { document: await orderPage({ ...data, cells, seed, quick }), data, cells };
 }
@@ -60,12 +60,12 @@ function rowOf(
   assumptions: Assumptions,
 ): OrderRow {
   const latencies = samples.flatMap(({ faultFree }) => faultFree.latenciesMs).sort((a, b) => a - b);
-  const own = samples.map((sample) => perOrderOf(sample, assumptions));
+  const designSamples = samples.map((sample) => perOrderOf(sample, assumptions));
   const others = baseline.map((sample) => perOrderOf(sample, assumptions));
-  const keys = Object.keys(own[0] ?? {}) as PerOrderKey[];
+  const keys = Object.keys(designSamples[0] ?? {}) as PerOrderKey[];
   const perOrder = (value: (key: PerOrderKey, index: number) => number) =>
     Object.fromEntries(
-      keys.map((key) => [key, estimate(own.map((_, index) => value(key, index)))]),
+      keys.map((key) => [key, estimate(designSamples.map((_, index) => value(key, index)))]),
     ) as Record<PerOrderKey, Estimate>;
   const figureOf = (samples: readonly PerOrder[], key: PerOrderKey, index: number): number =>
     samples[index]?.[key] ?? Number.NaN;
@@ -76,8 +76,10 @@ function rowOf(
       p95: quantileEstimate(latencies, 0.95, 0.95),
       p99: quantileEstimate(latencies, 0.99, 0.95),
     },
-    perOrder: perOrder((key, index) => figureOf(own, key, index)),
-    difference: perOrder((key, index) => figureOf(own, key, index) - figureOf(others, key, index)),
+    perOrder: perOrder((key, index) => figureOf(designSamples, key, index)),
+    difference: perOrder(
+      (key, index) => figureOf(designSamples, key, index) - figureOf(others, key, index),
+    ),
     crashes: crashedNodes.map((node) => crashEffect(node, samples)),
     violated: samples
       .flatMap(({ faultFree, crashed }) => [faultFree, ...Object.values(crashed)])
@@ -98,12 +100,12 @@ export function perOrderOf(
 ): PerOrder {
   const crashesPerOrder = crashesPerMonth / secondsPerMonth / perSecond;
   const average = (total: (totals: Totals) => number): number => {
-    const without = total(faultFree.totals);
+    const faultFreeTotal = total(faultFree.totals);
     const effect = crashedNodes.reduce(
-      (sum, node) => sum + total(crashed[node].totals) - without,
+      (sum, node) => sum + total(crashed[node].totals) - faultFreeTotal,
       0,
     );
-    return without / faultFree.totals.orders + crashesPerOrder * effect;
+    return faultFreeTotal / faultFree.totals.orders + crashesPerOrder * effect;
   };
   return {
     failed: average(({ failed }) => failed),
@@ -116,9 +118,11 @@ export function perOrderOf(
 }
 
 function crashEffect(node: CrashedNode, samples: readonly Sample[]): CrashEffect {
-  const increase = (of: (totals: Totals) => number): Estimate =>
+  const increase = (select: (totals: Totals) => number): Estimate =>
     estimate(
-      samples.map(({ faultFree, crashed }) => of(crashed[node].totals) - of(faultFree.totals)),
+      samples.map(
+        ({ faultFree, crashed }) => select(crashed[node].totals) - select(faultFree.totals),
+      ),
     ) as Estimate;
   return {
     node,
@@ -128,8 +132,8 @@ function crashEffect(node: CrashedNode, samples: readonly Sample[]): CrashEffect
   };
 }
 
-const bernstein = 'Bernstein, Hadzilacos and Goodman 1987, section 2.4 (strictness)';
-const garcia = 'Garcia-Molina and Salem 1987 (sagas)';
+const bernsteinSource = 'Bernstein, Hadzilacos and Goodman 1987, section 2.4 (strictness)';
+const garciaSource = 'Garcia-Molina and Salem 1987 (sagas)';
 
 /** Claims that hold by the design of each protocol, whatever the assumptions. */
 function cellsOf(rows: readonly OrderRow[]): readonly Cell[] {
@@ -138,12 +142,19 @@ function cellsOf(rows: readonly OrderRow[]): readonly Cell[] {
   const locked = rowNamed('2pc')?.difference.lockedMs;
   const violated = rows.reduce((sum, row) => sum + row.violated, 0);
   return [
-    toleratedCell('orders', '2pc: dirty reads', 'none', bernstein, String(reads), reads === 0),
+    toleratedCell(
+      'orders',
+      '2pc: dirty reads',
+      'none',
+      bernsteinSource,
+      String(reads),
+      reads === 0,
+    ),
     toleratedCell(
       'orders',
       '2pc against saga: time under locks',
       'longer',
-      garcia,
+      garciaSource,
       locked === undefined ? 'no data' : `${locked.mean.toFixed(0)} ms more for each order`,
       locked !== undefined && (locked.low ?? locked.mean) > 0,
     ),

@@ -108,7 +108,7 @@ const nameColumn: Column<OrderRow> = {
 };
 
 function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
-  const atMost = formatCount(Math.ceil(1e6 * proportionEstimate(0, quietOrders).high));
+  const upperBound = formatCount(Math.ceil(1e6 * proportionEstimate(0, quietOrders).high));
   return [
     table(
       'Designs for coordinating an order',
@@ -133,7 +133,7 @@ function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
       { isWide: true },
     ),
     paragraph(
-      `Ranges and ± are 95 % confidence intervals. Green is significantly better than the orchestrated saga on the same seeds, amber significantly worse. The runs without a crash have ${formatCount(quietOrders)} orders for each coordination, so an event that none of them had can still happen to ${atMost} in a million orders.`,
+      `Ranges and ± are 95 % confidence intervals. Green is significantly better than the orchestrated saga on the same seeds, amber significantly worse. The runs without a crash have ${formatCount(quietOrders)} orders for each coordination, so an event that none of them had can still happen to ${upperBound} in a million orders.`,
       'note',
     ),
     list(definitions),

@@ -75,7 +75,7 @@ export function undecidedChart(rows: readonly DuelRow[], backOff: BackOff): TopL
 }
 
 /** For random back-off: the mean time until a value is learnt, or the mean number of ballots until then. */
-export function endingsChart(
+export function resultsChart(
   rows: readonly DuelRow[],
   key: 'decidedMs' | 'ballots',
   title: string,
@@ -83,8 +83,8 @@ export function endingsChart(
   const values = rows.flatMap(({ proposers, [key]: figure }) => {
     if (figure === undefined) return [];
     const { mean, low, high } = figure.found;
-    const [least, most] = [low ?? mean, high ?? mean];
-    return [{ proposers, mean, low: least, high: most, expected: figure.expected.mean }];
+    const [lower, upper] = [low ?? mean, high ?? mean];
+    return [{ proposers, mean, low: lower, high: upper, expected: figure.expected.mean }];
   });
   const x = {
     field: 'proposers',
@@ -151,12 +151,12 @@ export function scriptChart(rows: readonly ScriptRow[]): TopLevelSpec {
 
 /** Messages by the number of acceptors: lines are the formulas, marks are measured. */
 export function costChart(rows: readonly CostRow[]): TopLevelSpec {
-  const named = (row: { readonly case: string; readonly formula: string }): string =>
+  const labelOf = (row: { readonly case: string; readonly formula: string }): string =>
     `${row.case}: ${row.formula}`;
   const values = rows.map((row) => {
-    return { case: named(row), n: row.n, expected: row.expected, found: row.messages };
+    return { case: labelOf(row), n: row.n, expected: row.expected, found: row.messages };
   });
-  const cases = costCases.map(({ says, formula }) => named({ case: says, formula }));
+  const cases = costCases.map(({ says, formula }) => labelOf({ case: says, formula }));
   const { color, shape } = seriesEncoding('case', cases);
   const x = {
     field: 'n',

@@ -4,7 +4,7 @@ import { chart } from '../../reports/diagrams/charts.ts';
 import { rowsTable } from '../../reports/page/document.ts';
 import { type Section, studyPage } from '../../reports/page/study-page.ts';
 import { commandOf, type Study, type StudyOptions } from '../study.ts';
-import { costChart, endingsChart, scriptChart, undecidedChart } from './duel-charts.ts';
+import { costChart, resultsChart, scriptChart, undecidedChart } from './duel-charts.ts';
 import { type DuelRow, duelCells, duelPoints, measureDuel } from './duel-measures.ts';
 import { backOffs } from './duels.ts';
 import {
@@ -106,8 +106,8 @@ async function sectionsOf(
       heading: 'How soon a duel ends',
       text: pageText.endings,
       charts: [
-        await chart(endingsChart(duels, 'decidedMs', 'mean time (ms)'), 'Time until decided'),
-        await chart(endingsChart(duels, 'ballots', 'mean ballots'), 'Ballots until decided'),
+        await chart(resultsChart(duels, 'decidedMs', 'mean time (ms)'), 'Time until decided'),
+        await chart(resultsChart(duels, 'ballots', 'mean ballots'), 'Ballots until decided'),
       ],
       caption: `Marks: simulated, back-off random, ${ours.replace('95 %', '99.9 %')}. Lines: ${model}.`,
       file: 'endings.json',

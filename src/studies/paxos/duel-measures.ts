@@ -9,8 +9,8 @@ import {
   type Share,
 } from '../../statistics/estimate.ts';
 import { binomialRange, type CountRange } from '../../statistics/order-statistics.ts';
-import { endlessProbability, referenceDuel } from './duel-reference.ts';
-import { type BackOff, backOffs, duelEnding, type Ending, fixedBackOffMs } from './duels.ts';
+import { livelockProbability, referenceDuel } from './duel-reference.ts';
+import { type BackOff, backOffs, type DuelResult, fixedBackOffMs, simulateDuel } from './duels.ts';
 
 export interface DuelPoint {
   readonly proposers: number;
@@ -50,7 +50,7 @@ export const duelPoints: readonly DuelPoint[] = backOffs.flatMap((backOff) =>
 );
 
 /** The times at which undecided runs are counted. A run still undecided at the last one counts as never decided. */
-export const momentsMs = [90, 120, 160, 200, 250, 300, 400, 500, 600, 800] as const;
+export const sampleTimesMs = [90, 120, 160, 200, 250, 300, 400, 500, 600, 800] as const;
 
 /** Simulates duels and compares them with the reference model. Run `i` has the seed `seed/i`; the model has its own. */
 export function measureDuel(
@@ -60,11 +60,11 @@ export function measureDuel(
   seed: Seed,
 ): DuelRow {
   const duel = { ...point, acceptors: 3 };
-  const found = collectEndings(runs, (i) => duelEnding(duel, `${seed}/${i}`));
-  const reference = collectEndings(referenceRuns, (i) =>
+  const found = collectResults(runs, (i) => simulateDuel(duel, `${seed}/${i}`));
+  const reference = collectResults(referenceRuns, (i) =>
     referenceDuel(duel, `reference/${seed}/${i}`),
   );
-  const undecided = momentsMs.map((afterMs): UndecidedRuns => {
+  const undecided = sampleTimesMs.map((afterMs): UndecidedRuns => {
     const expected = proportionEstimate(undecidedAt(reference, afterMs), referenceRuns);
     const allowed = {
       low: binomialRange(runs, expected.low, 0.999).low,
@@ -92,26 +92,29 @@ export function measureDuel(
   };
 }
 
-function collectEndings(runs: number, ending: (index: number) => Ending): readonly Ending[] {
-  return Array.from({ length: runs }, (_, index) => ending(index + 1));
+function collectResults(
+  runs: number,
+  runDuel: (index: number) => DuelResult,
+): readonly DuelResult[] {
+  return Array.from({ length: runs }, (_, index) => runDuel(index + 1));
 }
 
-function undecidedAt(endings: readonly Ending[], afterMs: number): number {
-  return endings.filter(({ decidedMs }) => decidedMs === undefined || decidedMs > afterMs).length;
+function undecidedAt(results: readonly DuelResult[], afterMs: number): number {
+  return results.filter(({ decidedMs }) => decidedMs === undefined || decidedMs > afterMs).length;
 }
 
 function closedForm({ proposers, backOff }: DuelPoint): number | undefined {
   if (proposers !== 2 || backOff === 'random') return undefined;
-  return endlessProbability(backOff === 'fixed' ? fixedBackOffMs : 0);
+  return livelockProbability(backOff === 'fixed' ? fixedBackOffMs : 0);
 }
 
 function compareStatistic(
-  ours: readonly Ending[],
-  model: readonly Ending[],
-  figure: (ending: Ending) => number,
+  simulated: readonly DuelResult[],
+  model: readonly DuelResult[],
+  metric: (result: DuelResult) => number,
 ): ComparedStatistic {
-  const [found, expected] = [ours, model].map((endings) =>
-    estimate(endings.map(figure), 0.999),
+  const [found, expected] = [simulated, model].map((results) =>
+    estimate(results.map(metric), 0.999),
   ) as [Estimate, Estimate];
   const isAsExpected = Math.abs(found.mean - expected.mean) <= toleranceOf(found, expected);
   return { found, expected, isAsExpected };
@@ -119,8 +122,8 @@ function compareStatistic(
 
 /** The half-width of the confidence interval for the difference of two independent means; 0 for single runs. */
 function toleranceOf(one: Estimate, other: Estimate): number {
-  const half = ({ mean, high }: Estimate): number => (high ?? mean) - mean;
-  return Math.hypot(half(one), half(other));
+  const halfWidth = ({ mean, high }: Estimate): number => (high ?? mean) - mean;
+  return Math.hypot(halfWidth(one), halfWidth(other));
 }
 
 export function isAllowed({ found: { count }, allowed }: UndecidedRuns): boolean {
@@ -131,29 +134,29 @@ const referenceSource = 'derived: a race of arrivals at one acceptor, without ma
 
 export function duelCells(rows: readonly DuelRow[]): readonly Cell[] {
   return rows.flatMap((row) => {
-    const who = `${row.proposers} ${row.proposers === 1 ? 'proposer' : 'proposers'}, back-off ${row.backOff}`;
+    const label = `${row.proposers} ${row.proposers === 1 ? 'proposer' : 'proposers'}, back-off ${row.backOff}`;
     const cells = row.undecided.map((one) =>
       toleratedCell(
         'duels',
-        `${who}: undecided after ${one.afterMs} ms`,
+        `${label}: undecided after ${one.afterMs} ms`,
         `${one.allowed.low} to ${one.allowed.high} of ${row.runs}`,
         `${referenceSource}, with its 99.9 % interval`,
         String(one.found.count),
         isAllowed(one),
       ),
     );
-    return [...cells, ...endlessCells(row, who), ...meanCells(row, who)];
+    return [...cells, ...livelockCells(row, label), ...meanCells(row, label)];
   });
 }
 
-function endlessCells({ endless, undecided, runs }: DuelRow, who: string): readonly Cell[] {
+function livelockCells({ endless, undecided, runs }: DuelRow, label: string): readonly Cell[] {
   const found = undecided.at(-1)?.found.count ?? Number.NaN;
   if (endless === undefined) return [];
   const { probability, allowed } = endless;
   return [
     toleratedCell(
       'endless duels',
-      `${who}: never decided`,
+      `${label}: never decided`,
       `${probability.toFixed(3)}: ${allowed.low} to ${allowed.high} of ${runs}`,
       'derived: closed form, with its 99.9 % interval',
       String(found),
@@ -162,18 +165,25 @@ function endlessCells({ endless, undecided, runs }: DuelRow, who: string): reado
   ];
 }
 
-function meanCells({ decidedMs, ballots }: DuelRow, who: string): readonly Cell[] {
+function meanCells({ decidedMs, ballots }: DuelRow, label: string): readonly Cell[] {
   const figures = [
     ['time until decided (ms)', decidedMs],
     ['ballots until decided', ballots],
   ] as const;
-  return figures.flatMap(([name, figure]) => {
-    if (figure === undefined) return [];
-    const { found, expected, isAsExpected } = figure;
+  return figures.flatMap(([name, metric]) => {
+    if (metric === undefined) return [];
+    const { found, expected, isAsExpected } = metric;
     const claim = `${expected.mean.toFixed(2)} ± ${toleranceOf(found, expected).toFixed(2)}`;
     const source = `${referenceSource}; 99.9 % interval of the difference`;
     return [
-      toleratedCell('time', `${who}: ${name}`, claim, source, found.mean.toFixed(2), isAsExpected),
+      toleratedCell(
+        'time',
+        `${label}: ${name}`,
+        claim,
+        source,
+        found.mean.toFixed(2),
+        isAsExpected,
+      ),
     ];
   });
 }

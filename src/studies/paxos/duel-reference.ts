@@ -7,12 +7,12 @@ import { uniform } from '../../model/data/distribution.ts';
 import { createStreams, type Seed } from '../../simulator/random.ts';
 import {
   type Duel,
-  type Ending,
+  type DuelResult,
+  duelHorizonMs,
   fixedBackOffMs,
   messageMs,
   proposalMs,
   startsWithinMs,
-  watchedMs,
 } from './duels.ts';
 
 /**
@@ -23,16 +23,16 @@ import {
  * begin has the higher ballot, `g` is the difference of their starts; if it has the lower one, it is rejected at
  * once, and `g` is greater by `2a + b`.
  */
-export function endlessProbability(backOffMs: number): number {
-  const least = 2 * messageMs + backOffMs;
-  const most = messageMs + proposalMs;
-  const higher = closerThan(most) - closerThan(least);
-  const lower = closerThan(most - least);
-  return most <= least ? 0 : (higher + lower) / 2;
+export function livelockProbability(backOffMs: number): number {
+  const minMs = 2 * messageMs + backOffMs;
+  const maxMs = messageMs + proposalMs;
+  const higher = probabilityWithin(maxMs) - probabilityWithin(minMs);
+  const lower = probabilityWithin(maxMs - minMs);
+  return maxMs <= minMs ? 0 : (higher + lower) / 2;
 }
 
 /** The probability that two random start times are this close. */
-function closerThan(ms: number): number {
+function probabilityWithin(ms: number): number {
   return 1 - (1 - Math.min(1, ms / startsWithinMs)) ** 2;
 }
 
@@ -44,12 +44,12 @@ interface Arrival {
 }
 
 /** Simulates a duel in the reference model, with random start times and back-offs. */
-export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): Ending {
+export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): DuelResult {
   const streams = createStreams(seed, new Digest());
-  const drawn = (least: number, most: number): number =>
-    streams.duration('duel', 'reference', uniform(least, most)) / 1000;
+  const drawUniform = (minMs: number, maxMs: number): number =>
+    streams.duration('duel', 'reference', uniform(minMs, maxMs)) / 1000;
   const arrivals: Arrival[] = Array.from({ length: proposers }, (_, by) => {
-    const atMs = drawn(0, startsWithinMs) + messageMs;
+    const atMs = drawUniform(0, startsWithinMs) + messageMs;
     return { atMs, by, what: '1a', ballot: by + 1 };
   });
   let promised = 0;
@@ -57,7 +57,7 @@ export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): Ending 
     arrivals.sort((one, other) => one.atMs - other.atMs);
     const { atMs, by, what, ballot } = arrivals.shift() as Arrival;
     // The first learner receives the votes one message delay later.
-    if (atMs + messageMs > watchedMs) return { ballots };
+    if (atMs + messageMs > duelHorizonMs) return { ballots };
     if (what === '1a') ballots++;
     if (what === '2a' && ballot === promised) {
       const decidedMs = atMs + messageMs;
@@ -72,9 +72,13 @@ export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): Ending 
       continue;
     }
     const round = Math.ceil(ballot / proposers);
-    const mostMs = 25 * 2 ** Math.min(round, 6);
+    const maxBackOffMs = 25 * 2 ** Math.min(round, 6);
     const waitMs =
-      backOff === 'random' ? drawn(0, mostMs) : backOff === 'fixed' ? fixedBackOffMs : 0;
+      backOff === 'random'
+        ? drawUniform(0, maxBackOffMs)
+        : backOff === 'fixed'
+          ? fixedBackOffMs
+          : 0;
     let next = ballot + proposers;
     while (next <= promised) next += proposers;
     arrivals.push({ atMs: atMs + 2 * messageMs + waitMs, by, what: '1a', ballot: next });

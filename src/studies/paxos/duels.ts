@@ -32,10 +32,10 @@ export const startsWithinMs = 100;
 /** The delay of the `fixed` back-off. */
 export const fixedBackOffMs = 5;
 /** How long a duel is simulated. */
-export const watchedMs = 800;
+export const duelHorizonMs = 800;
 
 /** The result of a duel. */
-export interface Ending {
+export interface DuelResult {
   /** When the first learner learned a value; absent if none did within the simulated time. */
   readonly decidedMs?: number;
   /** The number of ballots started until then. */
@@ -43,7 +43,7 @@ export interface Ending {
 }
 
 /** The start time of each proposer. It depends only on the seed, so all back-off strategies get the same times. */
-export function startsMs(proposers: number, seed: Seed): readonly number[] {
+export function startTimesMs(proposers: number, seed: Seed): readonly number[] {
   const streams = createStreams(seed, new Digest());
   return Array.from({ length: proposers }, (_, index) => {
     const window = uniform(0, startsWithinMs);
@@ -52,8 +52,8 @@ export function startsMs(proposers: number, seed: Seed): readonly number[] {
 }
 
 /** Simulates the duel with this seed and returns its result. */
-export function duelEnding({ proposers, acceptors, backOff }: Duel, seed: Seed): Ending {
-  const operations: Workload = startsMs(proposers, seed).map((afterMs, index) => {
+export function simulateDuel({ proposers, acceptors, backOff }: Duel, seed: Seed): DuelResult {
+  const operations: Workload = startTimesMs(proposers, seed).map((afterMs, index) => {
     return { process: `p${index + 1}/proposer`, operation: { type: 'PROPOSE' }, afterMs };
   });
   const options = {
@@ -65,7 +65,7 @@ export function duelEnding({ proposers, acceptors, backOff }: Duel, seed: Seed):
     forceLatency: constant(0),
     messageBytes: { '1a': 0, '1b': 0, '2a': 1, '2b': 0, NACK: 0, INQUIRE: 0, LEARNT: 0 },
     links: [{ msPerByte: transmissionMs }],
-    horizonMs: watchedMs,
+    horizonMs: duelHorizonMs,
   };
   let ballots = 0;
   const decidedMs = runUntil(paxos, options, (effect, atMs) => {

@@ -87,8 +87,8 @@ export const costSizes = [1, 3, 5, 7, 9] as const;
 
 type PaxosParameters = NonNullable<Parameters<typeof run<typeof paxos>>[1]['parameters']>;
 
-function singleDecreeMetrics(given: PaxosParameters): Metrics {
-  const parameters = { proposers: 1, learners: 0, ...given };
+function singleDecreeMetrics(overrides: PaxosParameters): Metrics {
+  const parameters = { proposers: 1, learners: 0, ...overrides };
   return run(paxos, { seed: 1, scenario: 'fault-free', parameters }).metrics;
 }
 
@@ -111,7 +111,7 @@ export function measureCosts(): readonly CostRow[] {
   return costCases.flatMap(({ says, formula, messages, forced, measure, counted }) =>
     costSizes.map((n): CostRow => {
       const metrics = measure(n);
-      const [ours, oursForced] = counted?.(metrics) ?? [
+      const [measuredMessages, measuredWrites] = counted?.(metrics) ?? [
         metrics.messages.sent,
         metrics.writes.forced,
       ];
@@ -120,9 +120,9 @@ export function measureCosts(): readonly CostRow[] {
         n,
         formula,
         expected: messages(n),
-        messages: ours,
+        messages: measuredMessages,
         expectedForced: forced(n),
-        forced: oursForced,
+        forced: measuredWrites,
       };
     }),
   );

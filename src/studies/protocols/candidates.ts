@@ -60,7 +60,7 @@ export interface Candidate {
 const isMark = (effect: Executed, name: string): effect is Executed & { type: 'mark' } =>
   effect.type === 'mark' && effect.name === name;
 
-function commitProtocol(name: string, system: AnySystem, leader: NodeId, ownTimeoutMs: number) {
+function commitProtocol(name: string, system: AnySystem, leader: NodeId, defaultTimeoutMs: number) {
   return {
     name,
     problem: 'atomic commit',
@@ -70,7 +70,7 @@ function commitProtocol(name: string, system: AnySystem, leader: NodeId, ownTime
     leader,
     sites: (nodes) =>
       participantNames(nodes).map((one, index) => (index === 0 ? [leader, one] : [one])),
-    ownTimeoutMs,
+    ownTimeoutMs: defaultTimeoutMs,
     isStart: (effect) => sentType(effect) === 'PREPARE',
     isEnd: (effect) => isMark(effect, 'decided') && effect.process === leader,
     uncounted: [],

@@ -40,35 +40,35 @@ const ranges: Readonly<Record<NumberName, readonly [min: number, max: number]>> 
   perSecond: [0, 100_000],
   timeoutMs: [1, 100_000],
 };
-const wholeNumbers: readonly NumberName[] = ['nodes', 'perSecond'];
+const integerSettings: readonly NumberName[] = ['nodes', 'perSecond'];
 
 /** The 99th percentile of the standard normal distribution. */
 const z99 = 2.3263;
 
 /** The settings with their defaults. Throws a {@link UserError} for an unknown name or an invalid value. */
-export function deploymentFrom(given: Readonly<Record<string, unknown>>): Deployment {
+export function deploymentFrom(input: Readonly<Record<string, unknown>>): Deployment {
   const names = Object.keys(deploymentSettings);
-  for (const name of Object.keys(given))
+  for (const name of Object.keys(input))
     if (!names.includes(name))
       throw new UserError(
         `a deployment has no setting "${name}"${suggestion(name, names) || `; it has ${names.join(', ')}`}`,
       );
   const number = (name: NumberName): number | undefined =>
-    given[name] === undefined ? undefined : numberFrom(name, given[name]);
-  const places = regionsFrom(given.regions);
+    input[name] === undefined ? undefined : numberFrom(name, input[name]);
+  const regionNames = regionsFrom(input.regions);
   const [p50Ms, p99Ms] = [number('p50Ms'), number('p99Ms')];
-  if (places.length > 0 && (p50Ms ?? p99Ms) !== undefined)
+  if (regionNames.length > 0 && (p50Ms ?? p99Ms) !== undefined)
     throw new UserError('regions have measured latencies; give either regions or p50Ms and p99Ms');
   if ((p50Ms === undefined) !== (p99Ms === undefined))
     throw new UserError('give both p50Ms and p99Ms; equal values mean a constant latency');
   if (p50Ms !== undefined && p99Ms !== undefined && p99Ms < p50Ms)
     throw new UserError(`p99Ms is ${p99Ms}; it cannot be lower than p50Ms, which is ${p50Ms}`);
-  const nodes = number('nodes') ?? Math.min(Math.max(3, places.length), ranges.nodes[1]);
-  if (places.length > nodes)
-    throw new UserError(`there are ${places.length} regions for ${nodes} nodes; list fewer`);
+  const nodes = number('nodes') ?? Math.min(Math.max(3, regionNames.length), ranges.nodes[1]);
+  if (regionNames.length > nodes)
+    throw new UserError(`there are ${regionNames.length} regions for ${nodes} nodes; list fewer`);
   const settings = {
     nodes,
-    regions: places,
+    regions: regionNames,
     p50Ms: p50Ms ?? 0.5,
     p99Ms: p99Ms ?? 2,
     lossPercent: number('lossPercent') ?? 0,
@@ -86,12 +86,12 @@ export function deploymentFrom(given: Readonly<Record<string, unknown>>): Deploy
 
 function numberFrom(name: NumberName, value: unknown): number {
   const [min, max] = ranges[name];
-  const isWhole = wholeNumbers.includes(name);
+  const isInteger = integerSettings.includes(name);
   const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
   if (typeof number === 'number' && number >= min && number <= max)
-    if (!isWhole || Number.isInteger(number)) return number;
+    if (!isInteger || Number.isInteger(number)) return number;
   throw new UserError(
-    `${name} is ${JSON.stringify(value)}; it must be a ${isWhole ? 'whole ' : ''}number from ${min} to ${max}`,
+    `${name} is ${JSON.stringify(value)}; it must be a ${isInteger ? 'whole ' : ''}number from ${min} to ${max}`,
   );
 }
 
@@ -132,16 +132,16 @@ export function latencyOf(deployment: Deployment, sites: readonly (readonly Node
   const [first] = names;
   if (first === undefined)
     return p50Ms === p99Ms ? constant(p50Ms) : logNormal(p50Ms, Math.log(p99Ms / p50Ms) / z99);
-  const places = sites.flatMap((site, index) =>
+  const regionNames = sites.flatMap((site, index) =>
     site.map((node) => [node, names[index % names.length] ?? first] as const),
   );
-  return regions(Object.fromEntries(places), { otherwise: first });
+  return regions(Object.fromEntries(regionNames), { otherwise: first });
 }
 
 /** A warning if losing one region would leave no majority, which the table's single-node faults do not show. */
 export function regionWarning({ nodes, regions: names }: Deployment): string | undefined {
-  const placed = Array.from({ length: nodes }, (_, index) => names[index % names.length]);
-  const countIn = (region: string): number => placed.filter((one) => one === region).length;
+  const nodeRegions = Array.from({ length: nodes }, (_, index) => names[index % names.length]);
+  const countIn = (region: string): number => nodeRegions.filter((one) => one === region).length;
   const critical = names.find((region) => 2 * countIn(region) >= nodes);
   if (critical === undefined || countIn(critical) === nodes) return undefined;
   return `${critical} has ${countIn(critical)} of the ${nodes} nodes. If that region fails, the others have no majority, and Paxos Commit, Multi-Paxos and Raft stop too. The faults in the table hit single nodes.`;

@@ -38,14 +38,16 @@ export function experimentOf(candidate: Candidate, deployment: Deployment): Expe
   const system = withProcesses(candidate.system, (process) => ({
     ...process,
     delays: mapValues((process.delays ?? {}) as Record<string, Distribution>, (delay, name) =>
-      name === 'heartbeat' || name === 'resend' ? constant(timeoutMs / 10) : scaled(delay, factor),
+      name === 'heartbeat' || name === 'resend'
+        ? constant(timeoutMs / 10)
+        : scaleDelay(delay, factor),
     ),
   }));
   const readyMs = candidate.problem === 'consensus' ? 2.5 * timeoutMs : 0;
   return { candidate, deployment, system, sites: candidate.sites(nodes), readyMs };
 }
 
-function scaled(delay: Distribution, factor: number): Distribution {
+function scaleDelay(delay: Distribution, factor: number): Distribution {
   if (delay.kind === 'constant') return constant(factor * delay.ms);
   if (delay.kind === 'uniform') return uniform(factor * delay.minMs, factor * delay.maxMs);
   throw new Error(`invariant broken: a timer of a compared protocol is ${delay.kind}`);
@@ -89,7 +91,7 @@ export function optionsOf(
 }
 
 /** Executes a run with tracing enabled, optionally only up to `untilMs`. */
-export function traced({ system }: Experiment, options: RunOptions, untilMs?: number): Run {
+export function runTraced({ system }: Experiment, options: RunOptions, untilMs?: number): Run {
   return run(system, {
     ...options,
     ...(untilMs !== undefined && { horizonMs: untilMs }),
@@ -101,9 +103,12 @@ export function traced({ system }: Experiment, options: RunOptions, untilMs?: nu
  * Converts a run with scaled timers to a run file of the unmodified system. Decisions and times stay the same. The
  * recorded final state is recomputed, because it includes the durations of the pending timers.
  */
-export function portableRunFile(system: AnySystem, done: Run): RunFile {
-  const file = runFileOf(done);
-  const { instance, first } = withOperations(prepareSystem(system, done.parameters), file.header);
+export function portableRunFile(system: AnySystem, scaledRun: Run): RunFile {
+  const file = runFileOf(scaledRun);
+  const { instance, first } = withOperations(
+    prepareSystem(system, scaledRun.parameters),
+    file.header,
+  );
   let { state } = first;
   for (const { decision } of file.decisions) ({ state } = apply(instance, state, decision));
   const { result } = file.footer;

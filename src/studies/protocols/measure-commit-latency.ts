@@ -12,7 +12,7 @@ import {
 } from '../../statistics/order-statistics.ts';
 import { runUntil, seedsOf } from '../run-until.ts';
 import { slowRoundMs } from './deployment.ts';
-import { type Experiment, optionsOf, traced, type WithRun } from './experiment.ts';
+import { type Experiment, optionsOf, runTraced, type WithRun } from './experiment.ts';
 
 export interface CommitLatency {
   /** The median latency of successful requests, with its 95 % confidence interval. Undefined if none succeeded. */
@@ -61,12 +61,14 @@ export function measureLatency(
     if (samples.length === 0) return undefined;
     const value = quantileEstimate(sortedMs, share, 0.95);
     const { options, endMs } = samples[sortedMs.indexOf(value.value)] as Sample;
-    return { value, run: traced(experiment, options, endMs + 2 * slowRoundMs(deployment)) };
+    return { value, run: runTraced(experiment, options, endMs + 2 * slowRoundMs(deployment)) };
   };
   const sum = (select: (run: (typeof runs)[number]) => number): number =>
     runs.reduce((total, run) => total + select(run), 0);
   // Detect overload: if a queue builds up, response times have a wider interquartile range than arrival times.
-  const busyMs = sum(({ samples: own }) => interquartileRange(own.map(({ endMs }) => endMs)));
+  const busyMs = sum(({ samples: runSamples }) =>
+    interquartileRange(runSamples.map(({ endMs }) => endMs)),
+  );
   const offeredMs = sum(({ arrivalsMs }) => interquartileRange(arrivalsMs));
   const isOverloaded = isLoaded && busyMs > 1.25 * offeredMs;
   return {

@@ -3,7 +3,7 @@ import type { Seed } from '../../simulator/random.ts';
 import { sentType } from '../run-until.ts';
 import type { Candidate } from './candidates.ts';
 import { deploymentFrom } from './deployment.ts';
-import { experimentOf, optionsOf, traced, type WithRun } from './experiment.ts';
+import { experimentOf, optionsOf, runTraced, type WithRun } from './experiment.ts';
 
 export interface Cost {
   readonly roundTrips: number;
@@ -50,9 +50,9 @@ function countedRun(candidate: Candidate, nodes: number, fsyncMs: number, seed: 
   const windowMs = 200;
   const effectsOf = (arrivalsMs: readonly number[]) => {
     const options = optionsOf(experiment, seed, arrivalsMs);
-    const run = traced(experiment, options, experiment.readyMs + windowMs);
-    const effects = run.trace.flatMap(({ atUs = 0, effects: own }) =>
-      atUs < 1000 * experiment.readyMs ? [] : own.map((effect) => ({ effect, atUs })),
+    const run = runTraced(experiment, options, experiment.readyMs + windowMs);
+    const effects = run.trace.flatMap(({ atUs = 0, effects: stepEffects }) =>
+      atUs < 1000 * experiment.readyMs ? [] : stepEffects.map((effect) => ({ effect, atUs })),
     );
     const types = effects.flatMap(({ effect }) =>
       effect.type === 'send' && !isLocal(effect.envelope) ? [sentType(effect) ?? ''] : [],
@@ -70,7 +70,7 @@ function countedRun(candidate: Candidate, nodes: number, fsyncMs: number, seed: 
   const end = effects.find(({ effect }) => candidate.isEnd(effect));
   if (start === undefined || end === undefined)
     throw new Error(`invariant broken: ${candidate.name} does not finish without faults`);
-  const untilOutcome = traced(experiment, optionsOf(experiment, seed), end.atUs / 1000);
+  const untilOutcome = runTraced(experiment, optionsOf(experiment, seed), end.atUs / 1000);
   return {
     run,
     durationMs: (end.atUs - start.atUs) / 1000,

@@ -6,7 +6,7 @@ import type { Fault } from '../../model/situation/faults.ts';
 import type { Seed } from '../../simulator/random.ts';
 import { type QuantileEstimate, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { runUntil, seedsOf } from '../run-until.ts';
-import { type Experiment, optionsOf, traced, type WithRun } from './experiment.ts';
+import { type Experiment, optionsOf, runTraced, type WithRun } from './experiment.ts';
 
 /** The behaviours under a fault, best first. `continues`: the live nodes on the majority side finish the request. */
 const behaviours = ['continues', 'blocks', 'disagrees'] as const;
@@ -25,13 +25,13 @@ export interface Failures {
   readonly failoverMs: WithRun<QuantileEstimate> | undefined;
 }
 
-const maxMoments = 12;
+const maxFaultTimes = 12;
 const microsecond = 0.001;
 
 export function measureFailures(experiment: Experiment, failovers: number, seed: Seed): Failures {
   const { candidate, sites } = experiment;
   const [firstSite = []] = sites;
-  const moments = momentsOf(experiment, seed);
+  const faultTimes = faultTimesOf(experiment, seed);
   const crash = (nodes: readonly NodeId[], atMs: number) =>
     behaviourOf(
       experiment,
@@ -39,15 +39,15 @@ export function measureFailures(experiment: Experiment, failovers: number, seed:
       nodes,
       nodes.map((node) => ({ fault: 'crash', node, atMs })),
     );
-  const leaderCrash = worst(moments.map((atMs) => crash([candidate.leader], atMs)));
+  const leaderCrash = worst(faultTimes.map((atMs) => crash([candidate.leader], atMs)));
   const partition = worst(
-    moments.map((atMs) =>
+    faultTimes.map((atMs) =>
       behaviourOf(experiment, seed, firstSite, [{ fault: 'partition', groups: [firstSite], atMs }]),
     ),
   );
   let tolerated: WithRun<number> | undefined;
   for (let count = 1; count < sites.length; count++) {
-    const { value, run } = crash(sites.slice(0, count).flat(), moments.at(-1) as number);
+    const { value, run } = crash(sites.slice(0, count).flat(), faultTimes.at(-1) as number);
     if (value === 'continues') tolerated = { value: count, run };
     else {
       tolerated ??= { value: 0, run };
@@ -67,7 +67,7 @@ export function measureFailures(experiment: Experiment, failovers: number, seed:
  * The times at which faults are injected: just after each message of a fault-free request is sent, and just before its
  * outcome is known.
  */
-function momentsOf(experiment: Experiment, seed: Seed): readonly number[] {
+function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
   const { candidate, system } = experiment;
   const sendsMs = new Set<number>();
   let isStarted = false;
@@ -81,13 +81,13 @@ function momentsOf(experiment: Experiment, seed: Seed): readonly number[] {
   const all = [...sendsMs].filter((atMs) => atMs < endMs).map((atMs) => atMs + microsecond);
   // Keep the times that precede the longest gaps. They include the leader's broadcasts, which start each round.
   const gapAfter = (index: number): number => (all[index + 1] ?? endMs) - (all[index] as number);
-  const kept = all
+  const selected = all
     .map((atMs, index) => ({ atMs, gapMs: gapAfter(index) }))
     .sort((a, b) => b.gapMs - a.gapMs)
-    .slice(0, maxMoments)
+    .slice(0, maxFaultTimes)
     .map(({ atMs }) => atMs)
     .sort((a, b) => a - b);
-  return [...kept, endMs - microsecond];
+  return [...selected, endMs - microsecond];
 }
 
 function behaviourOf(
@@ -101,7 +101,7 @@ function behaviourOf(
   const survivors = sites.flat().filter((node) => !lost.includes(node));
   const finishedMs = runUntil(system, options, candidate.finished(survivors));
   // Run for one more timeout, during which the other side of a partition may still decide differently.
-  const run = traced(experiment, options, finishedMs && finishedMs + deployment.timeoutMs);
+  const run = runTraced(experiment, options, finishedMs && finishedMs + deployment.timeoutMs);
   const safety = run.properties.find(({ name }) => name === candidate.safety);
   if (safety === undefined)
     throw new Error(`invariant broken: ${candidate.name} has no property "${candidate.safety}"`);
@@ -112,7 +112,7 @@ function behaviourOf(
 /** The worst behaviour; the last one among equals. */
 function worst(all: readonly WithRun<Behaviour>[]): WithRun<Behaviour> {
   const rank = ({ value }: WithRun<Behaviour>): number => behaviours.indexOf(value);
-  return all.reduce((bad, one) => (rank(one) >= rank(bad) ? one : bad));
+  return all.reduce((worstSoFar, one) => (rank(one) >= rank(worstSoFar) ? one : worstSoFar));
 }
 
 function medianFailover(
@@ -144,5 +144,5 @@ function medianFailover(
   const sortedMs = samples.map(({ ms }) => ms);
   const value = quantileEstimate(sortedMs, 0.5, 0.95);
   const { options, endMs } = samples[sortedMs.indexOf(value.value)] as (typeof samples)[number];
-  return { value, run: traced(experiment, options, endMs + deployment.timeoutMs / 2) };
+  return { value, run: runTraced(experiment, options, endMs + deployment.timeoutMs / 2) };
 }

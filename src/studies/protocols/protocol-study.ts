@@ -27,7 +27,7 @@ export const protocolParts = candidates.length;
 /** The systems whose runs the table links to. */
 export const protocolSystems = candidates.map(({ system }) => system.name);
 
-export const twoProblems =
+export const commitVersusConsensus =
   'Atomic commit makes different databases all commit or all abort, so it needs every vote; consensus keeps replicas of the same data in one order, so a majority is enough. Neither replaces the other: Spanner and CockroachDB run two-phase commit over Paxos or Raft groups.';
 
 export async function protocolStudy(options: StudyOptions): Promise<Study<ProtocolData>> {
@@ -59,7 +59,7 @@ export async function protocolStudy(options: StudyOptions): Promise<Study<Protoc
     sections: [
       {
         heading: 'Two different problems',
-        text: twoProblems,
+        text: commitVersusConsensus,
         charts: [await chart(latencyChart(data.rows), 'Latency by protocol')],
         caption: `Bars: p50. Lines: from p50 to p99. n = ${sizes.requests} requests each, seed ${seed}.`,
         file: 'protocols.json',

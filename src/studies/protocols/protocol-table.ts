@@ -54,12 +54,12 @@ function behaviourCell(row: ProtocolRow, fault: 'leaderCrash' | 'partition'): Ta
 }
 
 /** Formats milliseconds: two decimals below 1, one decimal below 100, and whole numbers from 100 on. */
-export function milliseconds(ms: number): string {
+export function formatMs(ms: number): string {
   return `${ms >= 100 ? formatCount(Math.round(ms)) : ms.toFixed(ms < 1 ? 2 : 1)}\u00a0ms`;
 }
 
-const timeOf = (estimate: QuantileEstimate | null): string =>
-  estimate === null ? 'no data' : milliseconds(estimate.value);
+const formatQuantile = (estimate: QuantileEstimate | null): string =>
+  estimate === null ? 'no data' : formatMs(estimate.value);
 
 function loadNote(row: ProtocolRow, { perSecond }: Deployment): string | undefined {
   if (row.sustainedPerSecond !== null) {
@@ -110,14 +110,17 @@ export const protocolColumns: readonly TableColumn[] = [
     head: 'p50',
     isNumber: true,
     run: 'p50',
-    cell: (row, deployment) => ({ value: timeOf(row.p50Ms), note: loadNote(row, deployment) }),
+    cell: (row, deployment) => ({
+      value: formatQuantile(row.p50Ms),
+      note: loadNote(row, deployment),
+    }),
   },
   {
     head: 'p99',
     isNumber: true,
     run: 'p99',
     cell: ({ p99Ms, failed, requests }) => ({
-      value: timeOf(p99Ms),
+      value: formatQuantile(p99Ms),
       note: failed === 0 ? undefined : `${((100 * failed) / requests).toFixed(1)} % failed`,
     }),
   },
@@ -128,7 +131,7 @@ export const protocolColumns: readonly TableColumn[] = [
     cell: ({ failoverMs }) =>
       failoverMs === null
         ? { value: 'none', note: 'until restart' }
-        : { value: timeOf(failoverMs) },
+        : { value: formatQuantile(failoverMs) },
   },
 ];
 
@@ -166,8 +169,8 @@ export function protocolTable(data: ProtocolData, { runs, hasChecks }: TableLink
 }
 
 function cellText({ value, note, tone }: TableCell, run?: string, check?: string): Text {
-  const unbroken = value.replaceAll(' ', '\u00a0');
-  const coloured = tone === undefined ? unbroken : withTone(tone, unbroken);
+  const nonBreaking = value.replaceAll(' ', '\u00a0');
+  const coloured = tone === undefined ? nonBreaking : withTone(tone, nonBreaking);
   const notes = [note, check && link(check, 'model check')].filter((one) => one !== undefined);
   return notes.reduce<Text>(withNote, run === undefined ? coloured : link(run, coloured));
 }

@@ -20,7 +20,7 @@ export const electionParts =
   splitPoints.length + wideArea.length + figure16.length + placements.length + 1;
 
 /** The number of commits per placement. Latencies are fixed, so several commits show that all take the same time. */
-const commitsEach = 5;
+const commitsPerPlacement = 5;
 
 const dissertationSource = 'Ongaro 2014, chapter 9';
 const paperSource = 'Ongaro and Ousterhout 2014, figure 16';
@@ -34,11 +34,11 @@ export async function electionFigures(options: StudyOptions): Promise<Study<Elec
   const splitRuns = options.runs ?? (quick ? 200 : 4000);
   const measured = <T, R>(
     points: readonly T[],
-    says: (point: T) => string,
+    describe: (point: T) => string,
     select: (point: T) => R,
   ) =>
     points.map((point) => {
-      progress(says(point), true);
+      progress(describe(point), true);
       return select(point);
     });
   const data: ElectionData = {
@@ -61,7 +61,7 @@ export async function electionFigures(options: StudyOptions): Promise<Study<Elec
     commits: measured(
       placements,
       ({ says }) => `commits between regions, ${says}`,
-      (one) => measureCommits(one, commitsEach, seed),
+      (one) => measureCommits(one, commitsPerPlacement, seed),
     ),
   };
   progress('pictures and page', true);

@@ -6,15 +6,15 @@ import { matchText, type Section, studyPage } from '../../reports/page/study-pag
 import type { Seed } from '../../simulator/random.ts';
 import { commandOf, sampleText } from '../study.ts';
 import { timesChart } from './election-time-chart.ts';
-import { roundToTenths, type TimesOf } from './election-times.ts';
+import { type ElectionTimes, roundToTenths } from './election-times.ts';
 import { type CommitRow, commitChart, expectedMs } from './region-commits.ts';
 import { formatPercent, type SplitRow, splitChart } from './split-votes.ts';
 
 /** What the page shows, as plain data. */
 export interface ElectionData {
   readonly splits: readonly SplitRow[];
-  readonly wideArea: readonly TimesOf[];
-  readonly figure16: readonly TimesOf[];
+  readonly wideArea: readonly ElectionTimes[];
+  readonly figure16: readonly ElectionTimes[];
   readonly commits: readonly CommitRow[];
 }
 
@@ -135,11 +135,11 @@ async function commitsSection({ commits: rows, seed }: ElectionPageData): Promis
   };
 }
 
-function timesCaption(cases: readonly TimesOf[], seed: Seed): string {
+function timesCaption(cases: readonly ElectionTimes[], seed: Seed): string {
   return `Curves: simulated, ${sampleText(cases[0]?.runs ?? 0, seed, 'elections')}; the bars across a curve are 95 % confidence intervals of its percentiles. Hollow marks: published percentiles.`;
 }
 
-function timesTable(cases: readonly TimesOf[]): Table {
+function timesTable(cases: readonly ElectionTimes[]): Table {
   return rowsTable(
     [
       'elections',

@@ -1,14 +1,14 @@
 /** Election times as curves, with the published points. */
 import type { TopLevelSpec } from 'vega-lite';
 import { colour } from '../../reports/page/palette.ts';
-import type { TimesOf } from './election-times.ts';
+import type { ElectionTimes } from './election-times.ts';
 import { shareOf } from './published-elections.ts';
 
 /**
  * The chart of election time distributions. Curves are simulated, with 95 % intervals; circles are published values.
  */
 export function timesChart(
-  series: readonly TimesOf[],
+  series: readonly ElectionTimes[],
   x: { readonly title: string; readonly isLogarithmic: boolean },
 ): TopLevelSpec {
   const cases = series.map(({ says }) => says);

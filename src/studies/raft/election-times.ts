@@ -46,7 +46,7 @@ export interface TimeRow {
 }
 
 /** The distribution of a case's election times. */
-export interface TimesOf {
+export interface ElectionTimes {
   readonly id: string;
   readonly says: string;
   readonly runs: number;
@@ -82,9 +82,15 @@ export function wideAreaElection(one: (typeof wideArea)[number]): Election {
 }
 
 /** Measures wide-area elections: the time from 0 until the final leader is elected. */
-export function measureWideArea(one: (typeof wideArea)[number], runs: number, seed: Seed): TimesOf {
+export function measureWideArea(
+  one: (typeof wideArea)[number],
+  runs: number,
+  seed: Seed,
+): ElectionTimes {
   const election = wideAreaElection(one);
-  const times = seedsOf(seed, runs).map((own) => runUntilResult(election, own, stableSinceMs));
+  const times = seedsOf(seed, runs).map((runSeed) =>
+    runUntilResult(election, runSeed, stableSinceMs),
+  );
   return timesOf(one.id, one.says, times, one.published, (name) => ({
     share: name === 'p99' ? 0.1 : 0.03,
     ms: 0,
@@ -120,38 +126,39 @@ export function measureCrash(
   runs: number,
   seed: Seed,
   election: Election = crashElection(one),
-): TimesOf {
-  const times = seedsOf(seed, runs).map((own) => {
+): ElectionTimes {
+  const times = seedsOf(seed, runs).map((runSeed) => {
     const phase = uniform(0, election.heartbeatMs);
-    const crashUs = createStreams(own, new Digest()).duration('crash', 'leader', phase);
-    return firstHeartbeatMs(election, own) - crashUs / 1000;
+    const crashUs = createStreams(runSeed, new Digest()).duration('crash', 'leader', phase);
+    return firstHeartbeatMs(election, runSeed) - crashUs / 1000;
   });
-  const says = `timeouts ${one.minTimeoutMs} to ${one.maxTimeoutMs} ms`;
+  const label = `timeouts ${one.minTimeoutMs} to ${one.maxTimeoutMs} ms`;
   const id = `${one.minTimeoutMs}-${one.maxTimeoutMs}`;
   // The tolerance is at least 5 ms, a third of the broadcast time, whose distribution is not published.
-  return timesOf(id, says, times, one.published, () => ({ share: 0.15, ms: 5 }));
+  return timesOf(id, label, times, one.published, () => ({ share: 0.15, ms: 5 }));
 }
 
 function timesOf(
   id: string,
-  says: string,
+  label: string,
   timesMs: readonly number[],
   published: PublishedTimes,
   toleranceOf: (name: Percentile | 'mean') => Tolerance,
-): TimesOf {
+): ElectionTimes {
   const sorted = timesMs.toSorted((a, b) => a - b);
-  const named: readonly (Percentile | 'mean')[] = ['mean', ...percentiles];
-  const rows = named.flatMap((name): readonly TimeRow[] => {
+  const statistics: readonly (Percentile | 'mean')[] = ['mean', ...percentiles];
+  const rows = statistics.flatMap((name): readonly TimeRow[] => {
     const publishedMs = name === 'mean' ? published.mean : published.percentilesMs[name];
     if (publishedMs === undefined) return [];
     const { share, ms } = toleranceOf(name);
     const toleranceMs = Math.max(share * publishedMs, ms);
     const { value, low, high } = estimateStatistic(sorted, name, 0.95);
-    const slack = timesMs.length >= fullRuns ? undefined : estimateStatistic(sorted, name, 0.999);
+    const interval =
+      timesMs.length >= fullRuns ? undefined : estimateStatistic(sorted, name, 0.999);
     const isWithin = Math.abs(value - publishedMs) <= toleranceMs;
     const mayBeWithin =
-      (slack?.low ?? value) <= publishedMs + toleranceMs &&
-      (slack?.high ?? value) >= publishedMs - toleranceMs;
+      (interval?.low ?? value) <= publishedMs + toleranceMs &&
+      (interval?.high ?? value) >= publishedMs - toleranceMs;
     return [
       {
         name,
@@ -167,7 +174,7 @@ function timesOf(
   });
   return {
     id,
-    says,
+    says: label,
     runs: timesMs.length,
     minMs: quantile(sorted, 0),
     maxMs: quantile(sorted, 1),
@@ -189,7 +196,7 @@ function estimateStatistic(
 export function timeCells(
   figure: string,
   source: string,
-  series: readonly TimesOf[],
+  series: readonly ElectionTimes[],
 ): readonly Cell[] {
   return series.flatMap(({ says, rows }) =>
     rows.map(({ name, publishedMs, foundMs, lowMs, highMs, toleranceMs, isWithin, mayBeWithin }) =>
@@ -218,7 +225,7 @@ const broadcastMs = 15;
  * Checks the qualitative claims of figure 16: the ranking of the timeout ranges at each percentile, and that no
  * election is faster than half the shortest timeout.
  */
-export function orderCells(source: string, series: readonly TimesOf[]): readonly Cell[] {
+export function orderCells(source: string, series: readonly ElectionTimes[]): readonly Cell[] {
   const names = series[0]?.rows.map(({ name }) => name) ?? [];
   const orders = names.map((name) => {
     const times = series.map(({ id, rows }) => ({ id, ...rowOf(rows, name) }));

@@ -58,14 +58,14 @@ function optionsOf(election: Election, seed: Seed, horizonMs: number): RunOption
 
 /** Simulates one election up to the horizon. Deterministic. */
 export function electionRun(election: Election, seed: Seed, horizonMs: number): Run {
-  const done = run(electionSystem as AnySystem, {
+  const result = run(electionSystem as AnySystem, {
     ...optionsOf(election, seed, horizonMs),
     trace: true,
   });
   // Only a violated property is an error; reaching the horizon in the middle of an election is not.
-  if (done.properties.some(({ verdict }) => verdict === 'violated'))
+  if (result.properties.some(({ verdict }) => verdict === 'violated'))
     throw new Error(`invariant broken: an election of seed ${seed} has two leaders in a term`);
-  return done;
+  return result;
 }
 
 /** Servers that are down from the start, and servers that start a little later. */
@@ -126,7 +126,8 @@ export function stableSinceMs({ end, trace }: Run): number | undefined {
   if (leader === undefined) return undefined;
   const { address, context } = leader;
   const isFollowed = up.every(
-    ({ context: own }) => own.term === context.term && own.leader === address,
+    ({ context: serverContext }) =>
+      serverContext.term === context.term && serverContext.leader === address,
   );
   if (!isFollowed) return undefined;
   return electionTimes(trace).find(({ term }) => term === context.term)?.atMs;

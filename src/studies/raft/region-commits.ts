@@ -84,7 +84,7 @@ export function measureCommits(placement: Placement, commits: number, seed: Seed
   const { servers, client } = placement;
   const nodes = servers.map((region, index) => [`s${index + 1}`, region] as const);
   const latency = regions(Object.fromEntries([...nodes, ['c1', client]]), { scatter: false });
-  const done = run(raft, {
+  const result = run(raft, {
     seed,
     parameters: {
       servers: servers.length,
@@ -102,9 +102,15 @@ export function measureCommits(placement: Placement, commits: number, seed: Seed
     think: constant(6000),
     horizonMs: 8000 * (commits + 1),
   });
-  const { latency: taken } = done.metrics.operations;
-  if (taken.count !== commits || taken.minMs === null || taken.maxMs === null)
-    throw new Error(`invariant broken: ${taken.count} of ${commits} commands were committed`);
+  const { latency: commitLatency } = result.metrics.operations;
+  if (
+    commitLatency.count !== commits ||
+    commitLatency.minMs === null ||
+    commitLatency.maxMs === null
+  )
+    throw new Error(
+      `invariant broken: ${commitLatency.count} of ${commits} commands were committed`,
+    );
   const roundTripMs = (from: string, to: string): number =>
     [regionalDistribution(latency, from, to), regionalDistribution(latency, to, from)].reduce(
       (sum, delay) => sum + (delay.kind === 'constant' ? delay.ms : Number.NaN),
@@ -115,8 +121,8 @@ export function measureCommits(placement: Placement, commits: number, seed: Seed
   return {
     ...placement,
     commits,
-    minMs: taken.minMs,
-    maxMs: taken.maxMs,
+    minMs: commitLatency.minMs,
+    maxMs: commitLatency.maxMs,
     clientRoundTripMs: roundTripMs('c1', 's1'),
     quorumRoundTripMs: followers[Math.floor(servers.length / 2) - 1] as number,
   };

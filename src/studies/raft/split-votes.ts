@@ -53,9 +53,9 @@ export function splitProbability({ servers, live, latencyFraction: l }: SplitPoi
 }
 
 function binomial(n: number, k: number): number {
-  let ways = 1;
-  for (let i = 1; i <= k; i++) ways = (ways * (n - k + i)) / i;
-  return ways;
+  let combinations = 1;
+  for (let i = 1; i <= k; i++) combinations = (combinations * (n - k + i)) / i;
+  return combinations;
 }
 
 /** Simulates this number of first elections for the point; run `i` has the seed `seed/i`. */

@@ -27,7 +27,7 @@ export function measureBackoff(
   trials: number,
   seed: Seed,
 ): BackoffRow {
-  const done = Array.from({ length: trials }, (_, index) =>
+  const results = Array.from({ length: trials }, (_, index) =>
     runContention(algorithm, clients, `${seed}/${index + 1}`),
   );
   const published = backoffRows[clients]?.[algorithm];
@@ -35,8 +35,8 @@ export function measureBackoff(
     algorithm,
     clients,
     trials,
-    completionMs: estimate(done.map((one) => one.completionMs)) as Estimate,
-    writeCalls: estimate(done.map((one) => one.writeCalls)) as Estimate,
+    completionMs: estimate(results.map((one) => one.completionMs)) as Estimate,
+    writeCalls: estimate(results.map((one) => one.writeCalls)) as Estimate,
     ...(published && { published }),
   };
 }
@@ -46,7 +46,7 @@ export function toleranceOf({ deviation }: PublishedFigure, trials: number): num
   return 4 * deviation * Math.hypot(1 / Math.sqrt(publishedTrials), 1 / Math.sqrt(trials));
 }
 
-export function isPublished(row: BackoffRow, name: BackoffFigure): boolean {
+export function matchesPublished(row: BackoffRow, name: BackoffFigure): boolean {
   const published = row.published?.[name];
   if (published === undefined) return true;
   return Math.abs(row[name].mean - published.mean) <= toleranceOf(published, row.trials);
@@ -69,7 +69,7 @@ export function backoffCells(rows: readonly BackoffRow[]): readonly Cell[] {
           `${published.mean} ± ${toleranceOf(published, row.trials).toFixed(1)}`,
           `aws-arch-backoff-simulator, ${publishedTrials} trials; 4 standard errors of both means`,
           row[name].mean.toFixed(1),
-          isPublished(row, name),
+          matchesPublished(row, name),
         ),
       ];
     }),

@@ -114,14 +114,14 @@ function readThenWrite(place: Place) {
     },
     actions: {
       hold: assign(({ event }) => ({ call: toPendingCall(event as Received<Call>) })),
-      read: emit(({ context }) => place.below(toCallMessage(heldCall(context)))),
+      read: emit(({ context }) => place.below(toCallMessage(pendingCallOf(context)))),
       write: emit(({ context, event }) => {
         const input: Write = { version: (event as Reply).output as number };
-        return place.below(toCallMessage({ ...heldCall(context), input }));
+        return place.below(toCallMessage({ ...pendingCallOf(context), input }));
       }),
       passOn: emit(({ context, event }) => {
-        const { from: _, ...answer } = event as Received<Reply> | Received<Failed>;
-        return send(heldCall(context).from, answer);
+        const { from: _, ...response } = event as Received<Reply> | Received<Failed>;
+        return send(pendingCallOf(context).from, response);
       }),
     },
   }).createMachine({
@@ -141,7 +141,7 @@ function readThenWrite(place: Place) {
   });
 }
 
-function heldCall({ call }: { readonly call: ReturnType<typeof toPendingCall> | null }) {
+function pendingCallOf({ call }: { readonly call: ReturnType<typeof toPendingCall> | null }) {
   if (call === null) throw new Error('invariant broken: an attempt without a call');
   return call;
 }
@@ -185,15 +185,15 @@ function contentionSystem(clients: number, backoff: Backoff) {
 
 /** All clients begin at the same time, and each writes the row once. */
 export function runContention(algorithm: Algorithm, clients: number, seed: Seed): Trial {
-  const done = run(contentionSystem(clients, algorithms[algorithm]), {
+  const result = run(contentionSystem(clients, algorithms[algorithm]), {
     seed,
     latency,
     forceLatency: constant(0),
     think: constant(0),
     horizonMs: 1e7,
   });
-  const { returned, attempts, latency: taken } = done.metrics.operations;
-  if (returned !== clients || taken.maxMs === null)
+  const { returned, attempts, latency: callLatency } = result.metrics.operations;
+  if (returned !== clients || callLatency.maxMs === null)
     throw new Error(`invariant broken: ${returned} of ${clients} clients have written`);
-  return { completionMs: taken.maxMs, writeCalls: attempts };
+  return { completionMs: callLatency.maxMs, writeCalls: attempts };
 }

@@ -46,7 +46,7 @@ export function timelyResponsesUs(
   const serviceUs = Math.round(1e6 / overload.serviceRate);
   const timeoutUs = 1e6 * overload.timeoutSeconds;
   const [fromUs, untilUs] = [1e6 * frozenAt, 1e6 * (frozenAt + freezeSeconds)];
-  const served = (sentUs: number, freeUs: number): number => {
+  const completionUs = (sentUs: number, freeUs: number): number => {
     const startUs = Math.max(sentUs, freeUs);
     if (startUs >= fromUs && startUs < untilUs) return untilUs + serviceUs;
     const endUs = startUs + serviceUs;
@@ -56,14 +56,14 @@ export function timelyResponsesUs(
   const responseTimes: number[] = [];
   const retries: { readonly sentUs: number; readonly resent: number }[] = [];
   let freeUs = 0;
-  for (let next = 0, nextAgain = 0; ; ) {
-    const [arrival, late] = [arrivalsUs[next], retries[nextAgain]];
-    if (arrival === undefined && late === undefined) return responseTimes;
-    const isNew = late === undefined || (arrival !== undefined && arrival <= late.sentUs);
-    const { sentUs, resent } = isNew ? { sentUs: arrival as number, resent: 0 } : late;
+  for (let next = 0, nextRetry = 0; ; ) {
+    const [arrival, retry] = [arrivalsUs[next], retries[nextRetry]];
+    if (arrival === undefined && retry === undefined) return responseTimes;
+    const isNew = retry === undefined || (arrival !== undefined && arrival <= retry.sentUs);
+    const { sentUs, resent } = isNew ? { sentUs: arrival as number, resent: 0 } : retry;
     if (isNew) next++;
-    else nextAgain++;
-    freeUs = served(sentUs, freeUs);
+    else nextRetry++;
+    freeUs = completionUs(sentUs, freeUs);
     if (freeUs > 1e6 * overload.horizonSeconds) return responseTimes;
     if (freeUs <= sentUs + timeoutUs) responseTimes.push(freeUs);
     else if (resent < resends) retries.push({ sentUs: sentUs + timeoutUs, resent: resent + 1 });
@@ -73,10 +73,10 @@ export function timelyResponsesUs(
 /** Poisson arrivals until the horizon, in µs. */
 export function arrivalsUs(overload: Overload, seed: Seed): readonly number[] {
   const streams = createStreams(seed, new Digest());
-  const law = exponential(1000 / overload.arrivalRate);
+  const gapDistribution = exponential(1000 / overload.arrivalRate);
   const times: number[] = [];
   for (let atUs = 0; ; ) {
-    atUs += streams.duration('arrivals', 'model', law);
+    atUs += streams.duration('arrivals', 'model', gapDistribution);
     if (atUs > 1e6 * overload.horizonSeconds) return times;
     times.push(atUs);
   }
@@ -84,8 +84,8 @@ export function arrivalsUs(overload: Overload, seed: Seed): readonly number[] {
 
 /** Goodput: timely responses per second, between two times in seconds. */
 export function goodput(responseTimes: readonly number[], from: number, to: number): number {
-  const within = responseTimes.filter((atUs) => atUs >= 1e6 * from && atUs < 1e6 * to).length;
-  return within / (to - from);
+  const inWindow = responseTimes.filter((atUs) => atUs >= 1e6 * from && atUs < 1e6 * to).length;
+  return inWindow / (to - from);
 }
 
 /** Whether a metastable failure is possible: the capacity covers the new calls, but not all their retries. */

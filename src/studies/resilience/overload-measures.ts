@@ -38,11 +38,11 @@ export function measureMetastable(
 ): MetastableRow {
   const { arrivalRate, resends } = row;
   const overload: Overload = { ...publishedSettings, arrivalRate, resends };
-  const answered = Array.from({ length: runs }, (_, index) =>
+  const responsesUs = Array.from({ length: runs }, (_, index) =>
     timelyResponsesUs(overload, arrivalsUs(overload, `${seed}/${index + 1}`)),
   );
   const windows = row.windows.map(([from, to, figure]) => {
-    const found = estimate(answered.map((one) => goodput(one, from, to))) as Estimate;
+    const found = estimate(responsesUs.map((one) => goodput(one, from, to))) as Estimate;
     return { from, to, found, published: figure };
   });
   return { arrivalRate, resends, runs, windows };
@@ -140,12 +140,12 @@ export function measureMitigation(
   seed: Seed,
 ): MitigationRow {
   const overload = scaleSettings(scale, resends, rate, horizonSeconds);
-  const ours = runOverload(overload, seed, cure);
-  const model = timelyResponsesUs(overload, ours.arrivalsUs, 'done');
+  const simulated = runOverload(overload, seed, cure);
+  const model = timelyResponsesUs(overload, simulated.arrivalsUs, 'done');
   const lastQuarter = Math.floor((3 * horizonSeconds) / 4);
-  const late = goodput(ours.answeredUs, lastQuarter, horizonSeconds);
+  const finalGoodput = goodput(simulated.answeredUs, lastQuarter, horizonSeconds);
   const windows = Array.from({ length: horizonSeconds / windowSeconds }, (_, index) =>
-    goodput(ours.answeredUs, windowSeconds * index, windowSeconds * (index + 1)),
+    goodput(simulated.answeredUs, windowSeconds * index, windowSeconds * (index + 1)),
   );
   return {
     name,
@@ -154,12 +154,12 @@ export function measureMitigation(
     expected,
     ...(cure === undefined && {
       equalsModel:
-        model.length === ours.answeredUs.length &&
-        model.every((atUs, index) => atUs === ours.answeredUs[index]),
+        model.length === simulated.answeredUs.length &&
+        model.every((atUs, index) => atUs === simulated.answeredUs[index]),
     }),
     // Recovered if goodput in the last quarter exceeds 90 % of the arrival rate, far above that of an overloaded
     // system.
-    recovers: late > 0.9 * offeredLoad(ours.arrivalsUs, lastQuarter, horizonSeconds),
+    recovers: finalGoodput > 0.9 * offeredLoad(simulated.arrivalsUs, lastQuarter, horizonSeconds),
   };
 }
 
@@ -252,11 +252,11 @@ export function mitigationChart(rows: readonly MitigationRow[]): TopLevelSpec {
 
 /** The chart of goodput by time window: the model's means with 95 % intervals, and the published values as circles. */
 export function metastableChart(rows: readonly MetastableRow[]): TopLevelSpec {
-  const named = ({ arrivalRate, resends }: MetastableRow): string =>
+  const labelOf = ({ arrivalRate, resends }: MetastableRow): string =>
     `${arrivalRate} a second, ${resends === 1 ? 'one resend' : 'no resend'}`;
   const values = rows.flatMap((row) =>
     row.windows.map(({ from, to, found, published: figure }) => ({
-      row: named(row),
+      row: labelOf(row),
       window: `${from} to ${to} s`,
       mean: found.mean,
       low: found.low ?? found.mean,
@@ -264,7 +264,7 @@ export function metastableChart(rows: readonly MetastableRow[]): TopLevelSpec {
       published: figure.mean,
     })),
   );
-  const domain = rows.map(named);
+  const domain = rows.map(labelOf);
   const shared = { field: 'row', type: 'nominal', sort: null } as const;
   const hues = [colour('pink'), colour('slate'), colour('amber')] as const;
   const color = { ...shared, scale: { domain, range: [...hues] } };

@@ -24,26 +24,35 @@ export interface OverloadRun {
   readonly answeredUs: readonly number[];
 }
 
-function policiesOf({ resends, timeoutSeconds }: Overload, cure: Mitigation): readonly Policy[] {
+function policiesOf(
+  { resends, timeoutSeconds }: Overload,
+  mitigation: Mitigation,
+): readonly Policy[] {
   const limit = timeout({ after: constant(1000 * timeoutSeconds), tells: false });
   const retryPolicy = retry({
     attempts: resends + 1,
     on: ['timeout'],
     backoff: { kind: 'constant', ms: 0 },
-    ...(cure.budget && { budget: cure.budget }),
+    ...(mitigation.budget && { budget: mitigation.budget }),
   });
   // The circuit breaker is inside the retry policy, so that it sees each attempt.
-  return cure.hasBreaker === true ? [retryPolicy, circuitBreaker(), limit] : [retryPolicy, limit];
+  return mitigation.hasBreaker === true
+    ? [retryPolicy, circuitBreaker(), limit]
+    : [retryPolicy, limit];
 }
 
 /** Simulates one run. Responses have no latency, so a call completes when its service ends. */
-export function runOverload(overload: Overload, seed: Seed, cure: Mitigation = {}): OverloadRun {
+export function runOverload(
+  overload: Overload,
+  seed: Seed,
+  mitigation: Mitigation = {},
+): OverloadRun {
   const { arrivalRate, serviceRate, frozenAt, freezeSeconds, horizonSeconds } = overload;
   const services = defineServices({ server: { time: constant(1000 / serviceRate) } });
   const system = defineSystem({
     name: 'overload',
     nodes: () => ({
-      clients: defineCaller(services, { policies: policiesOf(overload, cure) }),
+      clients: defineCaller(services, { policies: policiesOf(overload, mitigation) }),
       ...services.nodes,
     }),
   });

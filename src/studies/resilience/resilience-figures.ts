@@ -103,7 +103,7 @@ export async function resilienceFigures(
 ): Promise<Study<ResilienceData>> {
   const { quick, seed, progress } = options;
   const size = options.sizes ?? (quick ? sizes.quick : sizes.full);
-  const data = measureResilience(size, seed, (what) => progress(what, true));
+  const data = measureResilience(size, seed, (message) => progress(message, true));
   progress('pictures and page', true);
   const cells = resilienceCells(data);
   const sections = await sectionsOf(data, size, seed);
@@ -116,12 +116,12 @@ export async function resilienceFigures(
 export function measureResilience(
   size: ResilienceSizes,
   seed: StudyOptions['seed'],
-  report: (what: string) => void,
+  report: (message: string) => void,
 ): ResilienceData {
-  const numbered = (of: Readonly<Record<number, number>>) =>
-    Object.entries(of).map(([key, value]) => [Number(key), value] as const);
+  const numericEntries = (counts: Readonly<Record<number, number>>) =>
+    Object.entries(counts).map(([key, value]) => [Number(key), value] as const);
   return {
-    backoff: numbered(size.trials).flatMap(([clients, trials]) => {
+    backoff: numericEntries(size.trials).flatMap(([clients, trials]) => {
       report(`${clients} clients contend for a row`);
       return algorithmNames.map((one) => measureBackoff(one, clients, trials, seed));
     }),
@@ -133,7 +133,7 @@ export function measureResilience(
       report(`overload: ${one.name}`);
       return measureMitigation(one, size.overload.scale, size.overload.seconds, seed);
     }),
-    fanOut: numbered(size.fanOuts).flatMap(([n, runs]) => {
+    fanOut: numericEntries(size.fanOuts).flatMap(([n, runs]) => {
       report(`requests to ${n} leaves`);
       return measureFanOut(n, runs, seed);
     }),
@@ -159,9 +159,9 @@ async function sectionsOf(
   size: ResilienceSizes,
   seed: StudyOptions['seed'],
 ): Promise<readonly [Section, ...Section[]]> {
-  const counted = (of: Readonly<Record<number, number>>, what: string): string =>
-    Object.entries(of)
-      .map(([key, value]) => `${value} for ${key} ${what}`)
+  const describeCounts = (counts: Readonly<Record<number, number>>, unit: string): string =>
+    Object.entries(counts)
+      .map(([key, value]) => `${value} for ${key} ${unit}`)
       .join(', ');
   return [
     {
@@ -171,7 +171,7 @@ async function sectionsOf(
         await chart(backoffChart(backoff, 'completionMs'), 'Time until all clients have written'),
         await chart(backoffChart(backoff, 'writeCalls'), 'Write attempts'),
       ],
-      caption: `Filled marks: simulated, means of n trials (${counted(size.trials, 'clients')}) of seeds ${seed}/1 and so on, with 95 % confidence intervals. Circles: the published simulator.`,
+      caption: `Filled marks: simulated, means of n trials (${describeCounts(size.trials, 'clients')}) of seeds ${seed}/1 and so on, with 95 % confidence intervals. Circles: the published simulator.`,
       file: 'backoff.json',
       data: backoff,
       table: rowsTable(
@@ -220,10 +220,10 @@ async function sectionsOf(
       data: overload,
       table: rowsTable(
         ['policies', 'arrivals a second', 'service rate', 'recovers', 'as expected'],
-        overload.map(({ name, overload: given, recovers, expected }) => [
+        overload.map(({ name, overload: settings, recovers, expected }) => [
           name,
-          roundToTenths(given.arrivalRate),
-          roundToTenths(given.serviceRate),
+          roundToTenths(settings.arrivalRate),
+          roundToTenths(settings.serviceRate),
           recovers ? 'yes' : 'no',
           recovers === expected ? 'yes' : 'no',
         ]),
@@ -234,7 +234,7 @@ async function sectionsOf(
       text: pageText.fanOut,
       charts: [await chart(fanOutChart(fanOut), 'Slow requests by leaves')],
       caption:
-        `Filled marks: simulated, n requests (${counted(size.fanOuts, 'leaves')}), with 95 % confidence intervals; ` +
+        `Filled marks: simulated, n requests (${describeCounts(size.fanOuts, 'leaves')}), with 95 % confidence intervals; ` +
         'leaves take exponential times, so their percentiles are known exactly. Lines: 1 - (1 - q)^n. Circles: ' +
         'published.',
       file: 'fan-out.json',

@@ -21,13 +21,13 @@ export interface TailShare {
   readonly allowed: CountRange;
 }
 
-function tailShare(count: number, of: number, exact: number): TailShare {
+function tailShare(count: number, total: number, exact: number): TailShare {
   // Round the value, because the last digits of an exponentiation differ between V8 versions.
   const expected = Number(exact.toPrecision(12));
   return {
-    found: proportionEstimate(count, of),
+    found: proportionEstimate(count, total),
     expected,
-    allowed: binomialRange(of, expected, 0.999),
+    allowed: binomialRange(total, expected, 0.999),
   };
 }
 
@@ -109,20 +109,20 @@ export function measureHedge(
   calls: number,
   seed: Seed,
 ): { readonly tails: readonly HedgeRow[]; readonly load: HedgeLoad } {
-  const without = callsMs(false, calls, seed);
-  const having = callsMs(true, calls, seed);
-  const tails = [without, having].flatMap(({ takenMs, hedged }) =>
+  const unhedged = measureCalls(false, calls, seed);
+  const withHedging = measureCalls(true, calls, seed);
+  const tails = [unhedged, withHedging].flatMap(({ takenMs, hedged }) =>
     overMs.map((ms): HedgeRow => {
       const count = takenMs.filter((one) => one > ms).length;
       const expected = hedged ? hedgedTail(replicaTail, hedgeAfterMs, ms) : replicaTail(ms);
       return { hedged, overMs: ms, ...tailShare(count, calls, expected) };
     }),
   );
-  const more = tailShare(having.attempts - calls, calls, replicaTail(hedgeAfterMs));
-  return { tails, load: { afterMs: hedgeAfterMs, ...more } };
+  const extraLoad = tailShare(withHedging.attempts - calls, calls, replicaTail(hedgeAfterMs));
+  return { tails, load: { afterMs: hedgeAfterMs, ...extraLoad } };
 }
 
-function callsMs(hedged: boolean, calls: number, seed: Seed) {
+function measureCalls(hedged: boolean, calls: number, seed: Seed) {
   const services = defineServices({
     replica: { time: pareto(replica.minMs, replica.shape), concurrency: 1_000_000 },
   });
@@ -146,7 +146,7 @@ function callsMs(hedged: boolean, calls: number, seed: Seed) {
     horizonMs: 1e9,
     trace: true,
   });
-  const takenMs: number[] = [];
+  const latenciesMs: number[] = [];
   const startTimes = new Map<string, number>();
   for (const { atUs = 0, decision, effects } of trace) {
     if (decision.type === 'invoke')
@@ -154,20 +154,20 @@ function callsMs(hedged: boolean, calls: number, seed: Seed) {
     for (const effect of effects) {
       if (effect.type !== 'mark' || effect.name !== 'returned') continue;
       const { call } = effect.data as { readonly call: string };
-      takenMs.push((atUs - (startTimes.get(call) ?? Number.NaN)) / 1000);
+      latenciesMs.push((atUs - (startTimes.get(call) ?? Number.NaN)) / 1000);
     }
   }
-  if (takenMs.length !== calls)
-    throw new Error(`invariant broken: ${takenMs.length} of ${calls} calls were answered`);
-  return { hedged, takenMs, attempts: metrics.messagesByType.call?.sent ?? 0 };
+  if (latenciesMs.length !== calls)
+    throw new Error(`invariant broken: ${latenciesMs.length} of ${calls} calls were answered`);
+  return { hedged, takenMs: latenciesMs, attempts: metrics.messagesByType.call?.sent ?? 0 };
 }
 
 const tailSource = 'Dean and Barroso 2013: closed form, with its 99.9 % interval';
 
-function tailCell(figure: string, what: string, row: TailShare): Cell {
+function tailCell(figure: string, label: string, row: TailShare): Cell {
   const { found, expected, allowed } = row;
   const claim = `${expected.toPrecision(3)}: ${allowed.low} to ${allowed.high} of ${found.of}`;
-  return toleratedCell(figure, what, claim, tailSource, String(found.count), isTailAllowed(row));
+  return toleratedCell(figure, label, claim, tailSource, String(found.count), isTailAllowed(row));
 }
 
 export function fanOutCells(rows: readonly FanOutRow[]): readonly Cell[] {
@@ -185,19 +185,19 @@ export function hedgeCells(rows: readonly HedgeRow[], load: HedgeLoad): readonly
 
 /** The chart of slow requests by fan-out. Lines: closed form. Filled marks: simulated. Circles: published. */
 export function fanOutChart(rows: readonly FanOutRow[]): TopLevelSpec {
-  const named = (q: number): string => `each slow with ${q}`;
+  const labelOf = (q: number): string => `each slow with ${q}`;
   const values = rows.map(({ n, q, found }) => {
     const [y, low, high] = [found.share, found.low, found.high].map((one) => 100 * one);
-    return { n, q: named(q), y, low, high };
+    return { n, q: labelOf(q), y, low, high };
   });
   const curve = tailProbabilities.flatMap((q) =>
     Array.from({ length: 34 }, (_, index) => {
       const n = 10 ** (index / 10);
-      return { n, q: named(q), y: 100 * fanOutProbability(q, n) };
+      return { n, q: labelOf(q), y: 100 * fanOutProbability(q, n) };
     }),
   );
   const published = fanOutRows.map(({ n, probability }) => ({ n, y: 100 * probability }));
-  const domain = tailProbabilities.map(named);
+  const domain = tailProbabilities.map(labelOf);
   const shared = { field: 'q', type: 'nominal', sort: null } as const;
   const range = [colour('amber'), colour('violet'), colour('blue')];
   const color = { ...shared, scale: { domain, range } };
@@ -247,19 +247,19 @@ export function fanOutChart(rows: readonly FanOutRow[]): TopLevelSpec {
 
 /** The chart of the latency tail with and without hedging. Lines are the closed form; marks are simulated. */
 export function hedgeChart(rows: readonly HedgeRow[]): TopLevelSpec {
-  const named = (hedged: boolean): string => (hedged ? 'with a second request' : 'without');
+  const labelOf = (hedged: boolean): string => (hedged ? 'with a second request' : 'without');
   const values = rows.map(({ hedged, overMs: ms, found }) => {
     const [y, low, high] = [found.share, found.low, found.high].map((one) => 100 * one);
-    return { hedged: named(hedged), ms, y, low: Math.max(low ?? 0, 0.001), high };
+    return { hedged: labelOf(hedged), ms, y, low: Math.max(low ?? 0, 0.001), high };
   });
   const curve = [false, true].flatMap((hedged) =>
     Array.from({ length: 60 }, (_, index) => {
       const ms = 8 * 50 ** (index / 59);
       const tail = hedged ? hedgedTail(replicaTail, hedgeAfterMs, ms) : replicaTail(ms);
-      return { hedged: named(hedged), ms, y: 100 * tail };
+      return { hedged: labelOf(hedged), ms, y: 100 * tail };
     }),
   );
-  const domain = [named(false), named(true)];
+  const domain = [labelOf(false), labelOf(true)];
   const shared = { field: 'hedged', type: 'nominal', sort: null } as const;
   const color = { ...shared, scale: { domain, range: [colour('amber'), colour('blue')] } };
   const shape = { ...shared, scale: { domain, range: ['triangle-up', 'circle'] } };

@@ -21,7 +21,7 @@ const sourceLabels = {
   exact: 'model with exact timers',
 } as const;
 
-const leftOut = [
+const limitations = [
   'Load and networks. The members were idle and on one machine, so this validates the timers and the election rules, not latency or throughput.',
   'What a client sees. Failover ends here when a new leader is elected. A request that etcd has forwarded to the dead leader waits for its own timeout; the model’s servers redirect instead.',
   'Scheduling and disks. The model assumes 0.2 to 1 ms per message and 2 ms per fsync, and has no garbage collection or CPU contention.',
@@ -34,7 +34,7 @@ export async function validationPage(
   { quick, seed }: Pick<StudyOptions, 'quick' | 'seed'>,
 ): Promise<Document> {
   const { rows, etcdVersion, platform, cores } = data;
-  const fitting = (model: 'exact' | 'ticks'): number =>
+  const countMatching = (model: 'exact' | 'ticks'): number =>
     rows.filter((row) => row[model].ks.distance <= row[model].ks.critical).length;
   const load = Math.max(...rows.map((row) => row.load));
   return studyPage({
@@ -42,7 +42,7 @@ export async function validationPage(
     summary: [
       `The leader of a real etcd ${etcdVersion} cluster was killed again and again, and the time until the next election succeeded was measured.`,
       'The model predicts this time from etcd’s settings alone, with no fitted number.',
-      `A Kolmogorov-Smirnov test at the 5 % level finds no difference in ${fitting('ticks')} of ${rows.length} configurations if the model’s timers count ticks like etcd’s, and in ${fitting('exact')} if they are exact.`,
+      `A Kolmogorov-Smirnov test at the 5 % level finds no difference in ${countMatching('ticks')} of ${rows.length} configurations if the model’s timers count ticks like etcd’s, and in ${countMatching('exact')} if they are exact.`,
     ],
     command: commandOf('etcd', quick),
     sections: [
@@ -68,7 +68,7 @@ export async function validationPage(
         'note',
       ),
       heading('What the model leaves out'),
-      list(leftOut),
+      list(limitations),
       heading('Method'),
       paragraph([
         `All members ran on the loopback interface of one machine (${platform}, ${cores} cores, load average ${load}${load > cores ? ', so it was overloaded' : ''}). Once all of them followed a leader, it was killed with SIGKILL at a random moment. The time runs to the “became leader” line in etcd’s own log. The killed member was then restarted. `,

@@ -95,7 +95,9 @@ function workflowSection(
   anchor: string,
   picture: string | undefined,
 ): string {
-  const pairs = Object.entries(report.undoing).map(([task, undo]) => `${undo} undoes ${task}`);
+  const pairs = Object.entries(report.undoing).map(
+    ([task, compensation]) => `${compensation} undoes ${task}`,
+  );
   const note = (head: string, items: readonly string[]): string =>
     items.length === 0 ? '' : paragraph(escapeHtml(`${head}: ${items.join('; ')}.`), 'note');
   return [

@@ -1,5 +1,5 @@
 /** The workflows of a file in any format, and the report on each. */
-import { type Policy, type Suppressed, underPolicy } from '../../findings/policy.ts';
+import { applyPolicy, type Policy, type Suppressed } from '../../findings/policy.ts';
 import { bpmnChart } from '../../workflows/bpmn/chart.ts';
 import { bpmnPicture } from '../../workflows/bpmn/picture.ts';
 import { workflowChart } from '../../workflows/chart.ts';
@@ -65,11 +65,11 @@ export async function readWorkflowsOf(text: string, file: string): Promise<reado
       },
     ];
   }
-  const [, path = file, wanted] = /^(.*\.\w+)#([^#/\\]*)$/.exec(file) ?? [];
+  const [, path = file, selectedName] = /^(.*\.\w+)#([^#/\\]*)$/.exec(file) ?? [];
   const machines =
-    wanted === undefined
+    selectedName === undefined
       ? readWorkflows(text, path)
-      : [{ name: wanted, machine: readWorkflow(text, file) }];
+      : [{ name: selectedName, machine: readWorkflow(text, file) }];
   let locator: ReturnType<typeof stateLocator> | undefined;
   return machines.map(({ name, machine }) => {
     const title = name === undefined ? path : `${path}#${name}`;
@@ -79,9 +79,9 @@ export async function readWorkflowsOf(text: string, file: string): Promise<reado
       analyse: (options) => workflowFindings(machine, options),
       locate(finding) {
         locator ??= stateLocator(text, path);
-        const worded =
+        const withFormatFix =
           machine.Findings === undefined ? finding : withOpenWorkflowFix(finding, machine.Findings);
-        return { ...worded, location: locator(finding.states[0], name) };
+        return { ...withFormatFix, location: locator(finding.states[0], name) };
       },
       draw: (finding) => drawWorkflow(workflowChart(machine, title, finding?.path ?? [])),
     };
@@ -98,7 +98,7 @@ export function reportOf(
   return {
     file,
     ...result,
-    ...underPolicy(result.findings.map(locate), name, policy),
+    ...applyPolicy(result.findings.map(locate), name, policy),
     undoing: Object.fromEntries(result.undoing),
   };
 }
@@ -109,5 +109,5 @@ export async function reportsOf(text: string, file: string): Promise<readonly Wo
 }
 
 /** The finding that the picture of a workflow shows: the most severe one that can be marked. */
-export const drawnFinding = ({ findings }: WorkflowReport): Finding | undefined =>
+export const findingToDraw = ({ findings }: WorkflowReport): Finding | undefined =>
   findings.find(({ story, ids }) => story.length > 0 || ids !== undefined);

@@ -25,8 +25,8 @@ export const findingKinds: readonly { readonly kind: FindingKind; readonly words
   { kind: 'unreachable', words: 'have a step that is never reached' },
 ];
 
-export const countOf = ({ findings }: WorkflowReport, wanted: FindingKind): number =>
-  findings.filter(({ kind }) => kind === wanted).length;
+export const countOf = ({ findings }: WorkflowReport, targetKind: FindingKind): number =>
+  findings.filter(({ kind }) => kind === targetKind).length;
 
 /** Returns a function that gives a report's file path without the folder prefix that all reports share. */
 export function shortNames(reports: readonly WorkflowReport[]): (one: WorkflowReport) => string {
@@ -38,7 +38,7 @@ export function shortNames(reports: readonly WorkflowReport[]): (one: WorkflowRe
 }
 
 /** Sorts by the severity of the worst finding, then by its kind, then by file. */
-export function worstFirst(reports: readonly WorkflowReport[]): readonly WorkflowReport[] {
+export function sortWorstFirst(reports: readonly WorkflowReport[]): readonly WorkflowReport[] {
   const rankOf = ({ findings }: WorkflowReport): number => {
     const ranks = findings.map(
       ({ severity, kind }) =>
@@ -46,7 +46,7 @@ export function worstFirst(reports: readonly WorkflowReport[]): readonly Workflo
         findingKinds.findIndex((one) => one.kind === kind),
     );
     return ranks.reduce(
-      (least, rank) => Math.min(least, rank),
+      (min, rank) => Math.min(min, rank),
       severities.length * findingKinds.length,
     );
   };

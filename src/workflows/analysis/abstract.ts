@@ -165,7 +165,7 @@ export class AbstractMachine {
 /** The possible responses to a call, and its timeouts. */
 export function callMoves(node: Node): readonly Move[] {
   const seconds = node.timeout?.seconds;
-  const late = seconds === undefined ? 'times out' : `times out after ${seconds} s`;
+  const timeoutText = seconds === undefined ? 'times out' : `times out after ${seconds} s`;
   const timers = (['timeout', 'heartbeat'] as const).filter((timer) => node[timer] !== undefined);
   return [
     { label: (name) => `${name} succeeds`, event: { type: 'succeeded' } },
@@ -176,7 +176,8 @@ export function callMoves(node: Node): readonly Move[] {
         event: failedEvent(error),
       })),
     ...timers.map((timer) => ({
-      label: (name: string) => `${name} ${timer === 'timeout' ? late : 'misses its heartbeat'}`,
+      label: (name: string) =>
+        `${name} ${timer === 'timeout' ? timeoutText : 'misses its heartbeat'}`,
       event: { type: 'timer', timer } as const,
     })),
   ];
@@ -193,17 +194,17 @@ function mapMoves({ definition: state, isDistributed }: Node, count: number): re
   const toleratesSome = has('ToleratedFailureCount') || has('ToleratedFailurePercentage');
   const toleratesAll =
     toleratesSome && state.ToleratedFailurePercentage === 100 && !has('ToleratedFailureCount');
-  const begins = (tolerated: number, words: string): Move => ({
-    label: (name) => `${name} ${words}`,
+  const startMove = (tolerated: number, suffix: string): Move => ({
+    label: (name) => `${name} ${suffix}`,
     event: { type: 'evaluated', items: { count, concurrency, tolerated } },
   });
-  const unread: Move = {
+  const readFailure: Move = {
     label: (name) => `${name} cannot read its items`,
     event: failedEvent('States.ItemReaderFailed'),
   };
   return [
-    ...(toleratesAll ? [] : [begins(0, 'reads its items')]),
-    ...(toleratesSome ? [begins(count, 'tolerates failed items')] : []),
-    ...(state.ItemReader === undefined ? [] : [unread]),
+    ...(toleratesAll ? [] : [startMove(0, 'reads its items')]),
+    ...(toleratesSome ? [startMove(count, 'tolerates failed items')] : []),
+    ...(state.ItemReader === undefined ? [] : [readFailure]),
   ];
 }

@@ -61,25 +61,25 @@ export class Branches {
    */
   of(node: Node, raw: Shape, flow: DataFlow): readonly Branch[] {
     const rules = rulesOf(node);
-    const every = () =>
+    const allBranches = () =>
       distinctRules(node, [...rules.keys(), undefined]).map((rule) => ({
         rule,
         data: raw,
         example: [],
       }));
-    if (!this.#graph.hasData) return every();
+    if (!this.#graph.hasData) return allBranches();
     const input = flow.effectiveInput(node, raw);
     // On an array, a JSONata path selects from every item. That is not modelled, so every branch is possible.
-    if (node.isQuery && JSON.stringify(input).includes('"array"')) return every();
+    if (node.isQuery && JSON.stringify(input).includes('"array"')) return allBranches();
     const variables = new Map<string, Variable>();
     for (const atom of rules.flatMap(atomsOf))
       variables.set(keyOf(atom), this.#variable(atom, input));
     const keys = [...variables.keys()];
     const all = [...variables.values()];
     if (all.reduce((product, { samples }) => product * samples.length, 1) > maxCombinations)
-      return every();
+      return allBranches();
 
-    const taken = new Map<number | undefined, (readonly Sample[])[]>();
+    const samplesByRule = new Map<number | undefined, (readonly Sample[])[]>();
     let missing: MissingField | undefined;
     for (const values of combinations(all.map(({ samples }) => samples))) {
       const { rule, absent } = firstMatch(rules, (key) => values[keys.indexOf(key)] as Sample);
@@ -91,13 +91,15 @@ export class Branches {
       );
       if (absent !== undefined || (rule === undefined && node.next === undefined && isNull))
         continue;
-      const [same = rule] = [...taken.keys()].filter((one) => isSameBranch(node, one, rule));
-      if (!taken.has(same)) taken.set(same, []);
-      taken.get(same)?.push(values);
+      const [equivalentRule = rule] = [...samplesByRule.keys()].filter((one) =>
+        isSameBranch(node, one, rule),
+      );
+      if (!samplesByRule.has(equivalentRule)) samplesByRule.set(equivalentRule, []);
+      samplesByRule.get(equivalentRule)?.push(values);
     }
-    if (taken.size === 0 && missing !== undefined) throw missing;
-    if (taken.size === 0) return every();
-    return [...taken]
+    if (samplesByRule.size === 0 && missing !== undefined) throw missing;
+    if (samplesByRule.size === 0) return allBranches();
+    return [...samplesByRule]
       .sort(([a = rules.length], [b = rules.length]) => a - b)
       .map(([rule, found]) => ({
         rule,
@@ -185,12 +187,12 @@ function samplesFor(atoms: readonly JsonObject[]): readonly Sample[] {
   const uses = (pattern: RegExp): boolean => atoms.some((atom) => pattern.test(operatorOf(atom)));
   const strings = operands.filter((one) => typeof one === 'string');
   const numbers = operands.filter((one) => typeof one === 'number').sort((a, b) => a - b);
-  const between = numbers.map((one, index) => (one + (numbers[index + 1] ?? one + 2)) / 2);
+  const midpoints = numbers.map((one, index) => (one + (numbers[index + 1] ?? one + 2)) / 2);
   const values = new Set<Json>([
     ...strings,
     ...(strings.length > 0 ? [`not ${strings.join(' or ')}`.slice(0, 60)] : []),
     ...numbers.flatMap((one) => [one, one - 1]),
-    ...between,
+    ...midpoints,
     ...(uses(/^Boolean/) ? [true, false] : []),
     ...(uses(/^Is(?!Present|Null)/) ? ['example', 1, true, '2026-01-01T00:00:00Z', {}] : []),
   ]);

@@ -49,12 +49,12 @@ const errorOutput = closedObject({ Error: unknownShape, Cause: unknownShape });
 
 type Bindings = Readonly<Record<string, Shape>>;
 
-const knownWords = new WeakMap<Graph, ReadonlySet<string>>();
+const wordCache = new WeakMap<Graph, ReadonlySet<string>>();
 
 /** The words in all paths and expressions. Other fields are never read, and need not be tracked. */
-function wordsRead(graph: Graph): ReadonlySet<string> {
-  const known = knownWords.get(graph);
-  if (known !== undefined) return known;
+function referencedWords(graph: Graph): ReadonlySet<string> {
+  const cached = wordCache.get(graph);
+  if (cached !== undefined) return cached;
   const words = new Set<string>();
   const collect = (value: Json): void => {
     if (typeof value === 'string' && value.includes('$'))
@@ -64,10 +64,10 @@ function wordsRead(graph: Graph): ReadonlySet<string> {
       if (name !== 'ResultPath') collect(one as Json);
   };
   for (const { definition } of graph.all.values()) {
-    const { Branches, ItemProcessor, Iterator: _, ...own } = definition;
-    collect(own);
+    const { Branches, ItemProcessor, Iterator: _, ...stateFields } = definition;
+    collect(stateFields);
   }
-  knownWords.set(graph, words);
+  wordCache.set(graph, words);
   return words;
 }
 
@@ -79,7 +79,7 @@ export class DataFlow {
   constructor(graph: Graph, probe?: Probe) {
     this.probe = probe;
     this.#hasData = graph.hasData;
-    this.#read = wordsRead(graph);
+    this.#read = referencedWords(graph);
   }
 
   effectiveInput({ definition, isQuery }: Node, raw: Shape): Shape {
@@ -111,27 +111,30 @@ export class DataFlow {
     const { definition: state, isQuery, type } = node;
     if (!this.#hasData) return unknownShape;
     const input = this.effectiveInput(node, raw);
-    const own = rule === undefined ? state : (state.Choices as readonly JsonObject[])[rule];
+    const ruleOrState = rule === undefined ? state : (state.Choices as readonly JsonObject[])[rule];
     const hasResult = type === 'Task' || node.machines.length > 0;
-    const ofWork = type === 'Task' || state.ResultWriter !== undefined ? response : anyArray;
-    const result = hasResult ? ofWork : type === 'Pass' ? this.payload(node, raw) : input;
+    const workResult = type === 'Task' || state.ResultWriter !== undefined ? response : anyArray;
+    const result = hasResult ? workResult : type === 'Pass' ? this.payload(node, raw) : input;
     if (isQuery) {
       const bindings = hasResult ? { input, result } : { input };
-      this.#query(own?.Assign ?? null, bindings);
-      return own?.Output === undefined ? result : truncateShape(this.#query(own.Output, bindings));
+      this.#query(ruleOrState?.Assign ?? null, bindings);
+      return ruleOrState?.Output === undefined
+        ? result
+        : truncateShape(this.#query(ruleOrState.Output, bindings));
     }
     const { ResultSelector: selector } = state;
     const chosen = selector === undefined ? result : this.#template(selector, result);
-    this.#template(own?.Assign ?? null, chosen);
-    const isPlaced = hasResult || type === 'Pass';
-    const placed = isPlaced ? this.#place(raw, state.ResultPath, chosen) : input;
-    return truncateShape(this.#select(state.OutputPath, placed));
+    this.#template(ruleOrState?.Assign ?? null, chosen);
+    const hasResultPath = hasResult || type === 'Pass';
+    const merged = hasResultPath ? this.#applyResultPath(raw, state.ResultPath, chosen) : input;
+    return truncateShape(this.#select(state.OutputPath, merged));
   }
 
   /** The output of a state whose error was caught. Throws {@link MissingField}. */
   caught({ isQuery }: Node, raw: Shape, { definition }: Catcher): Shape {
     if (!this.#hasData) return unknownShape;
-    if (!isQuery) return truncateShape(this.#place(raw, definition.ResultPath, errorOutput));
+    if (!isQuery)
+      return truncateShape(this.#applyResultPath(raw, definition.ResultPath, errorOutput));
     const { Output: output } = definition;
     if (output === undefined) return errorOutput;
     return truncateShape(this.#query(output, { input: raw, errorOutput }));
@@ -147,7 +150,7 @@ export class DataFlow {
     return unknownFrom([...items.origin, 0]);
   }
 
-  #place(raw: Shape, path: Json | undefined, result: Shape): Shape {
+  #applyResultPath(raw: Shape, path: Json | undefined, result: Shape): Shape {
     if (path === null) return raw;
     const steps = definiteSteps(path ?? '$');
     if (steps === undefined) return unknownShape;
@@ -165,9 +168,9 @@ export class DataFlow {
     const steps = definiteSteps(path);
     if (steps === undefined) {
       // The input of the execution is also in the context object.
-      const inInput = /^\$\$\.Execution\.Input(.*)$/.exec(String(path))?.[1];
-      if (this.probe === undefined || inInput === undefined) return unknownShape;
-      return this.#at(`$${inInput}`, unknownFrom(['input']), example);
+      const inputPath = /^\$\$\.Execution\.Input(.*)$/.exec(String(path))?.[1];
+      if (this.probe === undefined || inputPath === undefined) return unknownShape;
+      return this.#at(`$${inputPath}`, unknownFrom(['input']), example);
     }
     const found = lookup(data, steps);
     if ('missingIn' in found) throw new MissingField(String(path), found.missingIn);

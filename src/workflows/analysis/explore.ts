@@ -42,7 +42,7 @@ class Exploration {
   readonly #machine: AbstractMachine;
   readonly #mayContinue: (vertices: number) => boolean;
   readonly #vertices: Vertex[] = [];
-  readonly #known = new Map<string, Vertex>();
+  readonly #vertexByKey = new Map<string, Vertex>();
   readonly #states = new Map<Vertex, AbstractState>();
   readonly #shapes = new Map<Node, number>();
   readonly #widened = new Set<Node>();
@@ -87,7 +87,7 @@ class Exploration {
           : [waitMove];
     for (const move of moves) {
       const fault = faultOf(node, move);
-      this.#take(from, state, move, { from, kind: 'move', node, move, fault });
+      this.#applyMove(from, state, move, { from, kind: 'move', node, move, fault });
     }
     if (from.phase !== 'input' && this.#machine.graph.deadline !== undefined) {
       const to = this.#vertex({ parent: undefined, branch: 0 }, 'timed out', 'timed out');
@@ -96,7 +96,7 @@ class Exploration {
   }
 
   /** Applies an event to the state at the vertex `at`, and adds the resulting edges. */
-  #take(
+  #applyMove(
     at: Vertex,
     state: AbstractState,
     move: Pick<Move, 'event' | 'data' | 'missing'>,
@@ -106,22 +106,22 @@ class Exploration {
     let outcome = machine.apply(state, move);
     const missing = move.missing ?? outcome.missing;
     const fault = missing === undefined ? edge.fault : 'data';
-    const { from, kind, node, move: taken, sibling } = edge;
+    const { from, kind, node, move: edgeMove, sibling } = edge;
     const add = (result: Pick<Edge, 'to' | 'failure' | 'isRetry' | 'catcher' | 'exhausts'>) =>
-      connect({ from, kind, node, move: taken, sibling, missing, fault, ...result });
+      connect({ from, kind, node, move: edgeMove, sibling, missing, fault, ...result });
     const retry = outcome.commands.find((command) => command.type === 'retry');
     if (retry !== undefined) {
-      const again = machine.apply(outcome.state, { event: { type: 'timer', timer: 'backoff' } });
-      add({ to: this.#vertexOf(at, again), failure: retry.failure, isRetry: true });
+      const retried = machine.apply(outcome.state, { event: { type: 'timer', timer: 'backoff' } });
+      add({ to: this.#vertexOf(at, retried), failure: retry.failure, isRetry: true });
       const retries = node.retriers.map(({ maxAttempts }) => maxAttempts);
       outcome = machine.apply(
         { ...state, control: { ...(state.control as Thread), retries } },
         move,
       );
     }
-    const own = outcome.commands.filter(({ thread }) => thread.length === 0);
-    const failure = own.find((command) => command.type === 'state failed')?.failure;
-    const catcher = own.find((command) => command.type === 'evaluate catch')?.catcher;
+    const rootCommands = outcome.commands.filter(({ thread }) => thread.length === 0);
+    const failure = rootCommands.find((command) => command.type === 'state failed')?.failure;
+    const catcher = rootCommands.find((command) => command.type === 'evaluate catch')?.catcher;
     const exhausts = retry && node.retriers[retry.retrier]?.maxAttempts;
     add({ to: this.#vertexOf(at, outcome), failure, catcher, exhausts });
   }
@@ -147,19 +147,20 @@ class Exploration {
     for (const end of branches.flat()) {
       const edge = { from: end, kind: 'join', node } as const;
       if (isFatal(end)) {
-        this.#take(at, state, ended(end.branch, end.failure), edge);
+        this.#applyMove(at, state, ended(end.branch, end.failure), edge);
         // Keep at most two failing ends per error: then every branch finds one among them in another branch.
         const key = JSON.stringify(end.failure);
         failures.set(key, [...(failures.get(key) ?? []), end].slice(0, 2));
-      } else if (canJoin) this.#take(at, beforeLast, ended(0, end.failure), edge);
+      } else if (canJoin) this.#applyMove(at, beforeLast, ended(0, end.failure), edge);
     }
     for (const branch of branches.keys())
       for (const ends of failures.values()) {
         const sibling = ends.find((end) => node.type === 'Map' || end.branch !== branch);
         if (sibling === undefined) continue;
-        const from = this.#aborted({ parent: at, branch }, node);
+        const from = this.#abortedVertex({ parent: at, branch }, node);
         const edge = { from, kind: 'abort', node, fault: 'abort', sibling } as const;
-        if (from.in.length > 0) this.#take(at, state, ended(sibling.branch, sibling.failure), edge);
+        if (from.in.length > 0)
+          this.#applyMove(at, state, ended(sibling.branch, sibling.failure), edge);
       }
   }
 
@@ -167,23 +168,25 @@ class Exploration {
    * The vertex for a cancelled branch. A branch can be cancelled right after any of its tasks, but an iteration of a
    * sequential Map only after it has ended.
    */
-  #aborted(scope: Scope, node: Node): Vertex {
-    const known = this.#known.get(`${scopeKey(scope)} aborted`);
-    if (known !== undefined) return known;
+  #abortedVertex(scope: Scope, node: Node): Vertex {
+    const existing = this.#vertexByKey.get(`${scopeKey(scope)} aborted`);
+    if (existing !== undefined) return existing;
     const members = this.#members.get(scopeKey(scope)) as readonly Vertex[];
     const sources =
       node.definition.MaxConcurrency === 1
         ? members.filter(({ phase, failure }) => phase === 'ended' && failure === undefined)
-        : this.#within(scope).filter((vertex) => vertex.in.some(takesEffect));
+        : this.#verticesIn(scope).filter((vertex) => vertex.in.some(takesEffect));
     const to = this.#vertex(scope, 'aborted', 'aborted');
     for (const from of sources) connect({ from, to, kind: 'cancel', node });
     return to;
   }
 
-  #within(scope: Scope): readonly Vertex[] {
+  #verticesIn(scope: Scope): readonly Vertex[] {
     return (this.#members.get(scopeKey(scope)) ?? []).flatMap((parent) =>
       parent.phase === 'children'
-        ? (parent.node as Node).machines.flatMap((_, branch) => this.#within({ parent, branch }))
+        ? (parent.node as Node).machines.flatMap((_, branch) =>
+            this.#verticesIn({ parent, branch }),
+          )
         : [parent],
     );
   }
@@ -198,28 +201,31 @@ class Exploration {
     const node = nodeOf(this.#machine.graph, control.state);
     const keyOf = ({ data }: AbstractState): string =>
       JSON.stringify([control.state, control.phase, control.fork?.items.tolerated, data['']]);
-    let kept: AbstractState = { control, data: state.data };
-    if (control.phase === 'input' && !this.#known.has(`${scopeKey(scope)} ${keyOf(kept)}`)) {
+    let normalized: AbstractState = { control, data: state.data };
+    if (
+      control.phase === 'input' &&
+      !this.#vertexByKey.has(`${scopeKey(scope)} ${keyOf(normalized)}`)
+    ) {
       const count = (this.#shapes.get(node) ?? 0) + 1;
       this.#shapes.set(node, count);
       if (count > maxShapes) {
         this.#widened.add(node);
-        kept = { control, data: { '': unknownShape } };
+        normalized = { control, data: { '': unknownShape } };
       }
     }
-    const vertex = this.#vertex(scope, keyOf(kept), control.phase as Vertex['phase'], node);
-    if (!this.#states.has(vertex)) this.#states.set(vertex, kept);
+    const vertex = this.#vertex(scope, keyOf(normalized), control.phase as Vertex['phase'], node);
+    if (!this.#states.has(vertex)) this.#states.set(vertex, normalized);
     return vertex;
   }
 
   #vertex(scope: Scope, key: string, phase: Vertex['phase'], node?: Node, failure?: Failure) {
-    const known = this.#known.get(`${scopeKey(scope)} ${key}`);
-    if (known !== undefined) return known;
+    const existing = this.#vertexByKey.get(`${scopeKey(scope)} ${key}`);
+    if (existing !== undefined) return existing;
     const { parent, branch } = scope;
     const id = this.#vertices.length;
     const vertex: Vertex = { id, phase, node, parent, branch, failure, out: [], in: [] };
     this.#vertices.push(vertex);
-    this.#known.set(`${scopeKey(scope)} ${key}`, vertex);
+    this.#vertexByKey.set(`${scopeKey(scope)} ${key}`, vertex);
     this.#members.get(scopeKey(scope))?.push(vertex);
     return vertex;
   }
@@ -230,7 +236,7 @@ const scopeKey = ({ parent, branch }: Scope): string => `${parent?.id}.${branch}
 /**
  * Adds an edge to the graph. All edges get the same fields in the same order, which keeps V8's accesses monomorphic.
  */
-function connect(given: Edge): void {
+function connect(fields: Edge): void {
   const {
     from,
     to,
@@ -244,7 +250,7 @@ function connect(given: Edge): void {
     exhausts,
     catcher,
     sibling,
-  } = given;
+  } = fields;
   const edge = {
     from,
     to,

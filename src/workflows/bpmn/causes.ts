@@ -54,12 +54,12 @@ export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): Bp
 }
 
 /** The last gateway decision or boundary event on the path that made the `missing` flows unreachable. */
-export function choiceAgainst(
+export function divertingChoice(
   path: readonly Move[],
   join: BpmnNode,
   missing: readonly Flow[],
 ): BpmnNode | undefined {
-  const leadsThere = (nodes: readonly BpmnNode[], flows: readonly Flow[]): boolean => {
+  const reachesJoin = (nodes: readonly BpmnNode[], flows: readonly Flow[]): boolean => {
     const reached = downstreamOf(nodes, join);
     return missing.some(
       (flow) =>
@@ -72,18 +72,18 @@ export function choiceAgainst(
     const isChoice = node.outgoing.length + interruptions.length > 1 && node.kind !== 'parallel';
     return isChoice && node.parent === join.parent && passes.includes(node);
   });
-  const against = candidates.slice(-50).findLast(({ token, passes }) => {
-    const taken = passes.filter((one): one is Flow => 'condition' in one);
+  const diverting = candidates.slice(-50).findLast(({ token, passes }) => {
+    const takenFlows = passes.filter((one): one is Flow => 'condition' in one);
     return (
-      leadsThere([token.node], []) &&
-      !leadsThere(
-        taken.map(({ target }) => target),
-        taken,
+      reachesJoin([token.node], []) &&
+      !reachesJoin(
+        takenFlows.map(({ target }) => target),
+        takenFlows,
       )
     );
   });
-  const handler = against?.token.node.handlers.find((one) => against.passes.includes(one));
-  return handler ?? against?.token.node;
+  const handler = diverting?.token.node.handlers.find((one) => diverting.passes.includes(one));
+  return handler ?? diverting?.token.node;
 }
 
 /**
@@ -104,15 +104,15 @@ export function pairedChoices(
           outgoing.some(({ condition }) => condition !== undefined)),
     );
   for (const wait of waiting) {
-    const around = [wait, ...ancestorsOf(wait)];
-    const own = choices.findLast((choice) => {
-      const leads = choice.outgoing.map(({ target }) =>
-        around.some((one) => downstreamOf([target], choice).has(one)),
+    const enclosing = [wait, ...ancestorsOf(wait)];
+    const waitChoice = choices.findLast((choice) => {
+      const reachesWait = choice.outgoing.map(({ target }) =>
+        enclosing.some((one) => downstreamOf([target], choice).has(one)),
       );
-      return leads.includes(true) && leads.includes(false);
+      return reachesWait.includes(true) && reachesWait.includes(false);
     });
     const other = choices.findLast((choice) => processOf(choice) !== processOf(wait));
-    if (own !== undefined && other !== undefined) return [own, other];
+    if (waitChoice !== undefined && other !== undefined) return [waitChoice, other];
   }
   return [];
 }

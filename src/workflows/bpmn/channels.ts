@@ -28,19 +28,21 @@ export function connectChannels(
     if (!isReceiver(target) || target.receives.length > 0 || target.hasOutsideSender) continue;
     for (const source of senders.get(keyOf(target)) ?? []) {
       // A message, or any event that starts a process, is received by another process instance than the sender's.
-      const isForOther = target.trigger === 'message' || (target.kind === 'start' && !target.host);
-      if (isForOther && processOf(source) === processOf(target)) target.hasOutsideSender = true;
+      const expectsOutsideSender =
+        target.trigger === 'message' || (target.kind === 'start' && !target.host);
+      if (expectsOutsideSender && processOf(source) === processOf(target))
+        target.hasOutsideSender = true;
       else connect({ id: `${source.id} ${target.id}`, source, target, isDrawn: false });
     }
   }
-  const drawn = new Set(
+  const connected = new Set(
     messageFlows.flatMap(({ sourceRef, targetRef }) => [
       nodes.get(sourceRef),
       nodes.get(targetRef),
     ]),
   );
   const unconnected = [...nodes.values()].filter(
-    (node) => node.trigger === 'message' && node.code === undefined && !drawn.has(node),
+    (node) => node.trigger === 'message' && node.code === undefined && !connected.has(node),
   );
   const anonymous = unconnected.filter((node) => !isReceiver(node));
   for (const node of anonymous.length > 0 ? unconnected.filter(isReceiver) : [])

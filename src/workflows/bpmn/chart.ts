@@ -9,16 +9,16 @@ export function bpmnChart(
   title: string,
   marked: readonly string[],
 ): Chart {
-  const inside = ({ children }: BpmnNode): readonly ChartState[] =>
+  const childStates = ({ children }: BpmnNode): readonly ChartState[] =>
     children
       .filter(({ kind }) => kind !== 'boundary')
       .map((node) => ({
         id: node.id,
         name: node.name,
         note: node.kind,
-        ...(node.children.length > 0 && { children: inside(node) }),
+        ...(node.children.length > 0 && { children: childStates(node) }),
       }));
-  const ways = [...nodes.values()]
+  const transitions = [...nodes.values()]
     .filter(({ kind }) => kind !== 'boundary')
     .flatMap((node) =>
       exitsOf(node).map(({ source, target }) => ({
@@ -28,5 +28,5 @@ export function bpmnChart(
         isError: source !== node,
       })),
     );
-  return { title, states: processes.flatMap(inside), ways, marked };
+  return { title, states: processes.flatMap(childStates), ways: transitions, marked };
 }

@@ -1,6 +1,6 @@
 /** Examines the states that a search visits, and keeps the first counterexample of each defect. */
 import type { Finding } from '../rules/finding.ts';
-import { choiceAgainst, forkOf, pairedChoices } from './causes.ts';
+import { divertingChoice, forkOf, pairedChoices } from './causes.ts';
 import {
   collisions,
   deadlockedJoins,
@@ -13,7 +13,7 @@ import { errorHandlingFindings } from './error-handling.ts';
 import { moveBetween, pathTo, type State, type Visitor } from './explore.ts';
 import { awaitedBy, type BpmnNode, downstreamOf, processOf } from './graph.ts';
 import { type Move, type View, viewOf } from './move.ts';
-import { missingAt } from './moves.ts';
+import { missingFlows } from './moves.ts';
 import type { Net } from './net.ts';
 import * as reports from './reports.ts';
 import { structureFindings, unreachedFindings } from './structure.ts';
@@ -50,7 +50,7 @@ export class Collector {
 
   visit(...[state, view, { isQuiet, isStuck }]: Parameters<Visitor['state']>): void {
     if (lostWait(view) !== undefined) {
-      if (isQuiet) this.#keepLost(state, view);
+      if (isQuiet) this.#recordLostWait(state, view);
       return;
     }
     if (view.places.some(({ kind, node }) => kind === 'active' && node.trigger === 'compensate'))
@@ -58,22 +58,22 @@ export class Collector {
     const path = () => pathTo(view.net, state);
     const joins = deadlockedJoins(view);
     for (const join of earliestJoins(joins))
-      this.#keep('join', join, () => {
-        const [moves, missing] = [path(), missingAt(view, join)];
-        return reports.joinDeadlock(join, missing, choiceAgainst(moves, join, missing), moves);
+      this.#record('join', join, () => {
+        const [moves, missing] = [path(), missingFlows(view, join)];
+        return reports.joinDeadlock(join, missing, divertingChoice(moves, join, missing), moves);
       });
-    if (isStuck && joins.length === 0) this.#keepMessageDeadlock(view, path);
+    if (isStuck && joins.length === 0) this.#recordMessageDeadlock(view, path);
     for (const pair of collisions(view)) {
       const { node } = pair[0];
       if (!this.#mayExamine(node)) continue;
-      this.#keep('merge', node, () => {
+      this.#record('merge', node, () => {
         const moves = path();
         const fork = forkOf(moves, pair);
         return fork && reports.missingJoin(node, fork, moves);
       });
     }
     for (const end of failures(view)) {
-      this.#keep('error', end, () => reports.uncaughtError(end, this.#counterexample(state)));
+      this.#record('error', end, () => reports.uncaughtError(end, this.#counterexample(state)));
       const left = uncompensated(view).filter((one) => processOf(one) === processOf(end));
       if (left.length === 0) continue;
       const leak = this.#leaks.get(end) ?? { activities: new Set(), count: 0, path };
@@ -87,13 +87,15 @@ export class Collector {
   visitTrap(trap: readonly State[]): void {
     const { net } = this;
     const [first] = trap as [State];
-    if (this.#keepLost(first, viewOf(net, first.marking))) return;
+    if (this.#recordLostWait(first, viewOf(net, first.marking))) return;
     const nodes = nodesInCycle(net, trap);
     if (nodes.some(({ id }) => this.#found.has(`loop ${id}`))) return;
-    this.#keep('loop', nodes[0] as BpmnNode, () => reports.infiniteLoop(nodes, pathTo(net, first)));
+    this.#record('loop', nodes[0] as BpmnNode, () =>
+      reports.infiniteLoop(nodes, pathTo(net, first)),
+    );
   }
 
-  soFar(): readonly Finding[] {
+  currentFindings(): readonly Finding[] {
     const leaks = [...this.#leaks].map(([end, { activities, path }], index) =>
       reports.missingCompensation(
         this.net.nodes.filter((node) => activities.has(node)),
@@ -110,7 +112,7 @@ export class Collector {
 
   /** All findings; after a complete search, including unreachable elements. */
   all(): readonly Finding[] {
-    const findings = this.soFar();
+    const findings = this.currentFindings();
     const explained = findings
       .filter(({ rule }) => ['deadlock', 'disconnected', 'infinite-loop'].includes(rule))
       .flatMap(({ ids = [] }) => ids.slice(0, 1));
@@ -126,20 +128,20 @@ export class Collector {
     ];
   }
 
-  #keep(defect: string, node: BpmnNode, make: () => Finding | undefined): void {
+  #record(defect: string, node: BpmnNode, createFinding: () => Finding | undefined): void {
     const key = `${defect} ${node.id}`;
-    const finding = this.#found.has(key) ? undefined : make();
+    const finding = this.#found.has(key) ? undefined : createFinding();
     if (finding !== undefined) this.#found.set(key, finding);
   }
 
-  #keepLost(state: State, view: View): boolean {
+  #recordLostWait(state: State, view: View): boolean {
     const lost = lostWait(view);
     if (lost !== undefined)
-      this.#keep('wait', lost, () => reports.unboundedWait(lost, this.#counterexample(state)));
+      this.#record('wait', lost, () => reports.unboundedWait(lost, this.#counterexample(state)));
     return lost !== undefined;
   }
 
-  #keepMessageDeadlock(view: View, path: () => readonly Move[]): void {
+  #recordMessageDeadlock(view: View, path: () => readonly Move[]): void {
     const waiting = firstWaiting(waitingNodes(view));
     const [first] = waiting;
     if (first === undefined || this.#found.has(`message ${first.id}`) || !this.#mayExamine(first))
@@ -147,7 +149,7 @@ export class Collector {
     const moves = path();
     const choices = pairedChoices(moves, waiting);
     if (choices.length === 0) this.#found.delete(`choices ${first.id}`);
-    this.#keep(choices.length > 0 ? 'choices' : 'message', first, () =>
+    this.#record(choices.length > 0 ? 'choices' : 'message', first, () =>
       reports.messageDeadlock(waiting, choices, moves),
     );
   }
@@ -166,8 +168,8 @@ export class Collector {
 /** Drops each join that is strictly downstream of another join in the list. */
 function earliestJoins(joins: readonly BpmnNode[]): readonly BpmnNode[] {
   if (joins.length < 2) return joins;
-  const behind = new Map(joins.map((join) => [join, downstreamOf([join])]));
-  const precedes = (one: BpmnNode, other: BpmnNode) => behind.get(one)?.has(other) === true;
+  const downstream = new Map(joins.map((join) => [join, downstreamOf([join])]));
+  const precedes = (one: BpmnNode, other: BpmnNode) => downstream.get(one)?.has(other) === true;
   return joins.filter((join) => !joins.some((one) => precedes(one, join) && !precedes(join, one)));
 }
 
@@ -204,12 +206,12 @@ function withoutConsequences(findings: readonly Finding[], net: Net): readonly F
   const nodes = new Map(net.nodes.map((node) => [node.id, node]));
   const nodeOf = ({ ids = [] }: Finding) => nodes.get(ids[0] as string) as BpmnNode;
   const merges = findings.filter(({ rule }) => rule === 'missing-join');
-  const behind = downstreamOf(merges.map(nodeOf));
+  const downstream = downstreamOf(merges.map(nodeOf));
   const forkOfFinding = ({ ids = [] }: Finding) => ids.at(-1);
   return findings.filter((finding) => {
-    if (finding.rule === 'deadlock') return !behind.has(nodeOf(finding));
+    if (finding.rule === 'deadlock') return !downstream.has(nodeOf(finding));
     if (finding.rule !== 'missing-join') return true;
-    const ofSameFork = merges.filter((one) => forkOfFinding(one) === forkOfFinding(finding));
-    return earliestJoins(ofSameFork.map(nodeOf)).includes(nodeOf(finding));
+    const sameForkMerges = merges.filter((one) => forkOfFinding(one) === forkOfFinding(finding));
+    return earliestJoins(sameForkMerges.map(nodeOf)).includes(nodeOf(finding));
   });
 }

@@ -9,12 +9,12 @@ export function compensationMoves(view: View, token: Place): readonly Move[] | u
   const event = token.node;
   const parent = event.parent as BpmnNode;
   const scope = parent.isEventSubprocess ? (parent.parent as BpmnNode) : parent;
-  const isInReach = (node: BpmnNode): boolean => isInside(node, scope);
+  const isInScope = (node: BpmnNode): boolean => isInside(node, scope);
   const isRunning = places.some(
     ({ kind, node }) =>
       kind === 'active' &&
       (node.isForCompensation || node.parent?.compensation === node) &&
-      isInReach(node) &&
+      isInScope(node) &&
       !isInside(event, node),
   );
   if (isRunning) return [];
@@ -23,15 +23,17 @@ export function compensationMoves(view: View, token: Place): readonly Move[] | u
    * and has no compensation handler of its own.
    */
   const isTarget = (activity: BpmnNode): boolean => {
-    const around = activity.parent as BpmnNode;
+    const parentScope = activity.parent as BpmnNode;
     if (activity === event.compensates) return true;
-    if (around === scope || around === parent) return event.compensates === undefined;
+    if (parentScope === scope || parentScope === parent) return event.compensates === undefined;
     return (
-      around.compensation === undefined && view.has(net.at('done', around)) && isTarget(around)
+      parentScope.compensation === undefined &&
+      view.has(net.at('done', parentScope)) &&
+      isTarget(parentScope)
     );
   };
   // `done` is in flow order, so the last match is the activity to compensate first.
-  const last = done.findLast(({ node }) => node.compensation && isInReach(node) && isTarget(node));
+  const last = done.findLast(({ node }) => node.compensation && isInScope(node) && isTarget(node));
   if (last === undefined) return undefined;
   const activity = last.node;
   const handler = activity.compensation as BpmnNode;

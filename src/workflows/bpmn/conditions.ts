@@ -31,19 +31,19 @@ export function branchingOf(node: BpmnNode): Branching {
     ({ condition }) =>
       isLabelled || (condition !== undefined && comparisonOf(condition).subject !== 'true'),
   );
-  const always = others.filter((flow) => !conditional.includes(flow));
+  const unconditional = others.filter((flow) => !conditional.includes(flow));
   const tests = conditional.map(({ condition, id }) => comparisonOf(condition || `flow ${id}`));
   const canMatchNothing =
-    defaults.length + always.length === 0 &&
+    defaults.length + unconditional.length === 0 &&
     conditional.every(({ condition }) => Boolean(condition)) &&
-    isPossible(tests, []);
+    isSatisfiable(tests, []);
   if (kind === 'exclusive')
     return { choices: outgoing.map((flow) => [flow]), canMatchNothing, isPartial: false };
   if (conditional.length === 0) return plain;
   const choices = subsetsOf(conditional.length)
-    .filter((subset) => isPossible(tests, subset))
+    .filter((subset) => isSatisfiable(tests, subset))
     .map((subset) => [
-      ...always,
+      ...unconditional,
       ...(subset.length === 0 ? defaults : subset.map((index) => conditional[index] as Flow)),
     ])
     .filter((flows) => flows.length > 0);
@@ -95,9 +95,9 @@ function comparisonOf(condition: string): Comparison {
     .replace(/^=/, '')
     .trim();
   const isCompound = /&&|\|\||\s(and|or)\s/.test(text);
-  const [, whole] = /^(?:!|not)\s*\(([^()]*(?:\([^()]*\)[^()]*)*)\)$/.exec(text) ?? [];
+  const [, parenthesized] = /^(?:!|not)\s*\(([^()]*(?:\([^()]*\)[^()]*)*)\)$/.exec(text) ?? [];
   const [, simple] = /^(?:!|not\s)\s*([^\s=<>&|]+)$/.exec(text) ?? [];
-  const negated = whole ?? simple;
+  const negated = parenthesized ?? simple;
   if (negated !== undefined) {
     const inner = comparisonOf(negated);
     return { ...inner, operator: negatedOperators[inner.operator] as string };
@@ -126,8 +126,8 @@ const negatedOperators: Readonly<Record<string, string>> = {
   '<=': '>',
 };
 
-/** Whether some data satisfy the comparisons at the indices in `holding`, and none of the others. */
-function isPossible(tests: readonly Comparison[], holding: readonly number[]): boolean {
+/** Whether some data satisfy the comparisons at the indices in `trueIndices`, and none of the others. */
+function isSatisfiable(tests: readonly Comparison[], trueIndices: readonly number[]): boolean {
   return [...new Set(tests.map(({ subject }) => subject))].every((name) => {
     const values = tests.filter(({ subject }) => subject === name).map(({ value }) => value);
     const samples = values.flatMap((value): readonly Value[] => {
@@ -138,7 +138,8 @@ function isPossible(tests: readonly Comparison[], holding: readonly number[]): b
     });
     return samples.some((sample) =>
       tests.every(
-        (test, index) => test.subject !== name || holds(test, sample) === holding.includes(index),
+        (test, index) =>
+          test.subject !== name || holds(test, sample) === trueIndices.includes(index),
       ),
     );
   });

@@ -3,7 +3,7 @@
  */
 import { awaitedBy, type BpmnNode, isJoin, isMerge, processOf } from './graph.ts';
 import type { View } from './move.ts';
-import { missingAt } from './moves.ts';
+import { missingFlows } from './moves.ts';
 import { isToken, type Place } from './net.ts';
 
 /**
@@ -16,7 +16,7 @@ export function deadlockedJoins(view: View): readonly BpmnNode[] {
   );
   const isDead = (scope: BpmnNode | undefined): boolean =>
     view.tokensIn(scope).every(({ kind, node }) => kind === 'flow' && joins.has(node)) &&
-    [...joins].every((join) => join.parent !== scope || missingAt(view, join).length > 0);
+    [...joins].every((join) => join.parent !== scope || missingFlows(view, join).length > 0);
   const dead = new Set([...new Set([...joins].map(({ parent }) => parent))].filter(isDead));
   return [...joins].filter(({ parent }) => dead.has(parent));
 }

@@ -14,8 +14,11 @@ export function isDraft(process: Element, definitions: Element): boolean {
     return false;
   const elements = elementsOf(process);
   const tasks = elements.filter((one) => /Task$|^CallActivity$/.test(typeOf(one)));
-  const isOnlyDrawn = tasks.length > 0 && tasks.every((one) => /^(Manual)?Task$/.test(typeOf(one)));
-  return isOnlyDrawn || elements.some((one) => lacksImplementation(one) || lacksMessage(one));
+  const hasOnlyManualTasks =
+    tasks.length > 0 && tasks.every((one) => /^(Manual)?Task$/.test(typeOf(one)));
+  return (
+    hasOnlyManualTasks || elements.some((one) => lacksImplementation(one) || lacksMessage(one))
+  );
 }
 
 const elementsOf = ({ flowElements = [] }: Element): readonly Element[] =>

@@ -1,6 +1,6 @@
 /** Static checks for task errors that have no handler, or whose handler omits the compensation. */
 import type { Finding } from '../rules/finding.ts';
-import { type BpmnNode, downstreamOf, handlersAround, isScope } from './graph.ts';
+import { type BpmnNode, downstreamOf, enclosingHandlers, isScope } from './graph.ts';
 import { listNodes, report } from './reports.ts';
 
 export const errorHandlingFindings = (nodes: readonly BpmnNode[]): readonly Finding[] => [
@@ -12,7 +12,7 @@ export const errorHandlingFindings = (nodes: readonly BpmnNode[]): readonly Find
 
 /** Whether a handler catches this error code of the task. A handler whose code is an expression matches any code. */
 const isCaught = (task: BpmnNode, code: string | undefined): boolean =>
-  handlersAround(task, 'error')
+  enclosingHandlers(task, 'error')
     .flat()
     .some((one) => one.code === undefined || one.code === code || /^[=$#]/.test(one.code));
 
@@ -58,12 +58,12 @@ function missingBoundaries(scope: BpmnNode): readonly Finding[] {
   return [...new Set(tasks.map(({ type }) => type))].flatMap((type) => {
     const peers = tasks.filter((one) => one.type === type);
     const exposed = afterCompensable(scope);
-    const users = peers.filter((one) => errorBoundaries(one).length > 0);
-    const [model] = users.slice(0, 1).flatMap(errorBoundaries);
+    const handledPeers = peers.filter((one) => errorBoundaries(one).length > 0);
+    const [model] = handledPeers.slice(0, 1).flatMap(errorBoundaries);
     const handler = model?.outgoing[0]?.target;
-    if (model === undefined || handler === undefined || users.length < 2) return [];
-    const isShared = users.every((user) =>
-      errorBoundaries(user).some(
+    if (model === undefined || handler === undefined || handledPeers.length < 2) return [];
+    const isShared = handledPeers.every((peer) =>
+      errorBoundaries(peer).some(
         ({ code, outgoing }) => code === model.code && outgoing[0]?.target === handler,
       ),
     );
@@ -75,11 +75,13 @@ function missingBoundaries(scope: BpmnNode): readonly Finding[] {
       return [];
     return [
       report('missing-catch', [task], {
-        what: `${task.name} has no error boundary event, although ${listNodes(users)} send their errors to ${handler.name}`,
+        what: `${task.name} has no error boundary event, although ${listNodes(handledPeers)} send their errors to ${handler.name}`,
         fix: `attach an error boundary event to ${task.name} that leads to ${handler.name}`,
         // An error with a code can be specific to the tasks that catch it.
         severity:
-          compensates || (model.code === undefined && users.length > 2) ? 'error' : 'warning',
+          compensates || (model.code === undefined && handledPeers.length > 2)
+            ? 'error'
+            : 'warning',
       }),
     ];
   });

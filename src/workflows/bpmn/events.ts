@@ -81,9 +81,9 @@ export function handlerMoves(view: View, token: Place): readonly Move[] {
         : `${name} ${interrupts ? `interrupts ${host.name}` : 'occurs'}`;
     return triggersOf(view, handler, 'optional').flatMap(({ nature, effect }) => {
       // A non-interrupting timer or outside event fires once in each activation.
-      const once = interrupts || effect.takes !== undefined ? [] : [net.at('fired', handler)];
+      const firedFlag = interrupts || effect.takes !== undefined ? [] : [net.at('fired', handler)];
       return handlerFirings(view, handler).map((effects) =>
-        moveOf(token, label, nature, effect, { puts: once, passes: [host] }, ...effects),
+        moveOf(token, label, nature, effect, { puts: firedFlag, passes: [host] }, ...effects),
       );
     });
   });
@@ -97,25 +97,25 @@ export function throwMoves(view: View, token: Place): readonly Move[] {
   const scope = event.parent as BpmnNode;
   const move = (label: string, ...effects: readonly Effect[]): Move =>
     moveOf(token, `${name} ${label}`, 'certain', ...effects);
-  const ending: Effect = { puts: event.sends.map(net.on), passes: [event, ...event.sends] };
-  const onwards = departureEffects(view, event).map((one) => [{ takes: [token] }, one]);
+  const endEffect: Effect = { puts: event.sends.map(net.on), passes: [event, ...event.sends] };
+  const departures = departureEffects(view, event).map((one) => [{ takes: [token] }, one]);
   const handler = catcherOf(event);
   switch (trigger) {
     case 'terminate':
       return [
-        move(`terminates ${terminatedScope(scope).name}`, ending, {
+        move(`terminates ${terminatedScope(scope).name}`, endEffect, {
           clears: terminatedScope(scope),
         }),
       ];
     case 'compensate':
       return (
-        compensationMoves(view, token) ?? onwards.map((all) => move('has compensated', ...all))
+        compensationMoves(view, token) ?? departures.map((all) => move('has compensated', ...all))
       );
     case 'escalation':
       if (handler === undefined || !canFire(view, handler)) break;
       return handlerFirings(view, handler).flatMap((effects) =>
-        (handler.interrupts ? [[ending]] : onwards).map((own) =>
-          move(`escalates to ${handler.name}`, ...own, ...effects),
+        (handler.interrupts ? [[endEffect]] : departures).map((eventEffects) =>
+          move(`escalates to ${handler.name}`, ...eventEffects, ...effects),
         ),
       );
     case 'cancel':
@@ -123,25 +123,25 @@ export function throwMoves(view: View, token: Place): readonly Move[] {
       if (trigger === 'cancel') {
         // A transaction stops its other branches and compensates what it has completed, before it is left (13.5.5).
         const cancelled = handler?.host ?? scope;
-        const stopped = net.at('fired', event);
-        if (!view.has(stopped))
+        const firedFlag = net.at('fired', event);
+        if (!view.has(firedFlag))
           return [
             move(`cancels ${cancelled.name}`, {
               clears: scope,
-              puts: [token, stopped],
+              puts: [token, firedFlag],
               passes: [event],
             }),
           ];
         const compensating = compensationMoves(view, token);
         if (compensating !== undefined) return compensating;
       }
-      const what =
+      const description =
         trigger === 'cancel'
           ? 'the cancellation'
           : `the error${event.code === undefined ? '' : ` ${event.code}`}`;
       if (handler !== undefined)
         return handlerFirings(view, handler).map((effects) =>
-          move(`throws ${what}, and ${handler.name} catches it`, ending, ...effects),
+          move(`throws ${description}, and ${handler.name} catches it`, endEffect, ...effects),
         );
       const process = processOf(event);
       const failure = {
@@ -149,14 +149,14 @@ export function throwMoves(view: View, token: Place): readonly Move[] {
         takes: [net.at('active', process)],
         puts: [net.at('failed', event)],
       };
-      return [move(`throws ${what}, and ${process.name} fails`, ending, failure)];
+      return [move(`throws ${description}, and ${process.name} fails`, endEffect, failure)];
     }
   }
   const verb =
     event.sends.length > 0
       ? `sends its ${trigger === 'signal' ? 'signal' : 'message'}`
       : 'is passed';
-  return onwards.map((effects) =>
+  return departures.map((effects) =>
     move(event.kind === 'end' && event.sends.length === 0 ? 'ends its branch' : verb, ...effects),
   );
 }

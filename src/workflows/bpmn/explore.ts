@@ -3,7 +3,7 @@ import { bottomComponents } from './components.ts';
 import { type Move, markingAfter, type View, viewOf } from './move.ts';
 import { allMoves } from './moves.ts';
 import type { Marking, Net } from './net.ts';
-import { reducer } from './reduction.ts';
+import { createReducer } from './reduction.ts';
 
 export interface State {
   readonly marking: Marking;
@@ -45,9 +45,9 @@ export function explore(
   maxStates: number,
   isReduced = true,
 ): Exploration {
-  const independentMoves = reducer(net);
+  const independentMoves = createReducer(net);
   const states: State[] = [];
-  const known = new Map<string, State>();
+  const stateByKey = new Map<string, State>();
   let entries = 0;
   let work = 0;
   let reportedWork = 0;
@@ -55,10 +55,10 @@ export function explore(
   let isBounded = false;
   const stateOf = (marking: Marking, parent: State | undefined): State => {
     const key = keyOf(marking);
-    const found = known.get(key);
+    const found = stateByKey.get(key);
     if (found !== undefined) return found;
     const state = { marking, parent, next: [], isFull: false };
-    known.set(key, state);
+    stateByKey.set(key, state);
     states.push(state);
     entries += marking.length;
     return state;
@@ -90,10 +90,10 @@ export function explore(
   stateOf(net.initial, undefined);
   for (let position = 0; ; ) {
     for (; position < states.length; position++) {
-      const isSpent = position >= maxStates || entries > maxEntries || work > maxWork;
-      const isDue = position % 4096 === 4095 || work - reportedWork > 1_000_000;
-      if (isDue) reportedWork = work;
-      if (isSpent || (isDue && !visitor.shouldContinue(position)))
+      const isOverBudget = position >= maxStates || entries > maxEntries || work > maxWork;
+      const isReportDue = position % 4096 === 4095 || work - reportedWork > 1_000_000;
+      if (isReportDue) reportedWork = work;
+      if (isOverBudget || (isReportDue && !visitor.shouldContinue(position)))
         return { distinct: position, isComplete: false, isBounded, traps: [] };
       expand(states[position] as State, isReduced, true);
     }

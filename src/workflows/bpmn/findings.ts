@@ -20,8 +20,8 @@ export function bpmnFindings(
   { graph: { processes, nodes } }: BpmnProcess,
   options: number | WorkflowQuestion = {},
 ): WorkflowAnswer {
-  const given = typeof options === 'number' ? { maxStates: options } : options;
-  validateOptions('bpmnFindings', given, {
+  const settings = typeof options === 'number' ? { maxStates: options } : options;
+  validateOptions('bpmnFindings', settings, {
     undoing: true,
     maxStates: true,
     compensations: true,
@@ -29,7 +29,7 @@ export function bpmnFindings(
     onProgress: true,
     signal: true,
   });
-  const { maxStates = 200_000, onProgress, signal } = given;
+  const { maxStates = 200_000, onProgress, signal } = settings;
   const all = [...nodes.values()];
   const findings: Finding[] = [];
   const partial: BpmnNode[] = [];
@@ -38,8 +38,8 @@ export function bpmnFindings(
     const net = netOf(group);
     const result = searchSliced(net, {
       maxStates: signal?.aborted === true ? 0 : maxStates - distinct,
-      shouldContinue(states, soFar) {
-        onProgress?.({ states: distinct + states, findings: [...findings, ...soFar] });
+      shouldContinue(states, currentFindings) {
+        onProgress?.({ states: distinct + states, findings: [...findings, ...currentFindings] });
         return signal?.aborted !== true;
       },
     });
@@ -49,16 +49,18 @@ export function bpmnFindings(
     isComplete &&= result.isComplete;
     isBounded ||= result.isBounded;
   }
-  const undoing = new Map(
+  const compensations = new Map(
     all.flatMap(({ name, compensation }) =>
       compensation ? [[name, compensation.name] as const] : [],
     ),
   );
-  const omitted = (what: string, where: readonly BpmnNode[]): readonly string[] =>
-    where.length === 0 ? [] : [`${what} ${listNodes(where)}`];
+  const describeOmitted = (
+    description: string,
+    elements: readonly BpmnNode[],
+  ): readonly string[] => (elements.length === 0 ? [] : [`${description} ${listNodes(elements)}`]);
   return {
     findings,
-    undoing,
+    undoing: compensations,
     distinct,
     isComplete: isComplete && partial.length === 0,
     checked: [
@@ -67,28 +69,31 @@ export function bpmnFindings(
       'waits without a timeout',
       'loops without an exit',
       'uncaught errors',
-      ...(undoing.size > 0 ? ['missing compensation'] : []),
+      ...(compensations.size > 0 ? ['missing compensation'] : []),
       'unreachable elements',
     ],
     notChecked: [
       'data (any condition can hold)',
       'errors of tasks that the file does not mention',
-      ...omitted(
+      ...describeOmitted(
         'the inside of',
         all.filter(
           ({ type, kind }) =>
             kind === 'task' && /^(CallActivity|SubProcess|Transaction)$/.test(type),
         ),
       ),
-      ...omitted(
+      ...describeOmitted(
         'more than one instance of',
         [...processes, ...all].filter((one) => one.isRepeated && isScope(one)),
       ),
-      ...omitted(
+      ...describeOmitted(
         'repeated occurrences of',
         all.filter(({ host, interrupts }) => host !== undefined && !interrupts),
       ),
-      ...omitted(`every combination of the more than ${maxConditions} conditions of`, partial),
+      ...describeOmitted(
+        `every combination of the more than ${maxConditions} conditions of`,
+        partial,
+      ),
       ...(isBounded ? [`more than ${capacity} tokens or messages on one flow`] : []),
     ],
   };

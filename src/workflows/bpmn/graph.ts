@@ -119,8 +119,8 @@ export const descendantsOf = (scope: BpmnNode): readonly BpmnNode[] =>
   scope.children.flatMap((child) => [child, ...descendantsOf(child)]);
 
 export function isInside(node: BpmnNode, scope: BpmnNode): boolean {
-  for (let around = node.parent; around !== undefined; around = around.parent)
-    if (around === scope) return true;
+  for (let ancestor = node.parent; ancestor !== undefined; ancestor = ancestor.parent)
+    if (ancestor === scope) return true;
   return false;
 }
 
@@ -180,7 +180,10 @@ export const awaitedBy = (node: BpmnNode): readonly BpmnNode[] =>
  * The handlers that can catch an error or escalation from a node, nearest first. One thrown inside an event subprocess
  * skips the other event subprocesses of the same scope. During a compensation, that scope has already ended.
  */
-export function handlersAround(node: BpmnNode, trigger: Trigger): readonly (readonly BpmnNode[])[] {
+export function enclosingHandlers(
+  node: BpmnNode,
+  trigger: Trigger,
+): readonly (readonly BpmnNode[])[] {
   const chain = [node, ...ancestorsOf(node)];
   return chain.flatMap((scope, index) => {
     if (index > 0 && chain[index - 1] === scope.compensation) return [];
@@ -195,11 +198,11 @@ export function handlersAround(node: BpmnNode, trigger: Trigger): readonly (read
 
 /** The handler that catches what an event throws. In each scope, a matching code takes precedence over a catch-all. */
 export function catcherOf(event: BpmnNode): BpmnNode | undefined {
-  for (const handlers of handlersAround(event, event.trigger)) {
-    const same = handlers.filter(({ code }) => code === event.code);
+  for (const handlers of enclosingHandlers(event, event.trigger)) {
+    const sameCode = handlers.filter(({ code }) => code === event.code);
     const found =
-      same.find(({ reference }) => reference === event.reference) ??
-      same[0] ??
+      sameCode.find(({ reference }) => reference === event.reference) ??
+      sameCode[0] ??
       handlers.find(({ code }) => code === undefined);
     if (found !== undefined) return found;
   }

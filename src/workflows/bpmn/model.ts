@@ -11,16 +11,16 @@ import {
 } from './defects.ts';
 import { isJoin } from './graph.ts';
 import { markingAfter, type View, viewOf } from './move.ts';
-import { allMoves, missingAt } from './moves.ts';
+import { allMoves, missingFlows } from './moves.ts';
 import { isToken, type Marking, netOf } from './net.ts';
 import type { BpmnProcess } from './outline.ts';
 
 export function bpmnModel({ graph }: BpmnProcess, name = 'process') {
   const net = netOf(graph.processes);
-  const viewed = (holds: (view: View) => boolean) => (marking: Marking) =>
+  const onMarking = (holds: (view: View) => boolean) => (marking: Marking) =>
     holds(viewOf(net, marking));
-  const canMove = (view: View, ...natures: readonly string[]): boolean =>
-    allMoves(view).some(({ nature }) => natures.includes(nature));
+  const canMove = (view: View, ...kinds: readonly string[]): boolean =>
+    allMoves(view).some(({ nature }) => kinds.includes(nature));
   const isStuck = (view: View): boolean =>
     deadlockedJoins(view).length > 0 ||
     (lostWait(view) === undefined &&
@@ -41,35 +41,35 @@ export function bpmnModel({ graph }: BpmnProcess, name = 'process') {
     properties: ({ invariant, reachable, alwaysPossible }) => [
       invariant(
         'nothing is stuck',
-        viewed((view) => !isStuck(view)),
+        onMarking((view) => !isStuck(view)),
         {
           description: 'While a branch has not ended, some step can follow.',
         },
       ),
       invariant(
         'no step happens twice at once',
-        viewed((view) => collisions(view).length === 0),
+        onMarking((view) => collisions(view).length === 0),
         {
           description: 'Branches that come to the same step are joined before it.',
         },
       ),
       invariant(
         'it never waits forever',
-        viewed((view) => lostWait(view) === undefined || canMove(view, 'certain')),
+        onMarking((view) => lostWait(view) === undefined || canMove(view, 'certain')),
         {
           description: 'A wait for a message from outside has a timeout.',
         },
       ),
       alwaysPossible(
         'every loop can be left',
-        viewed((view) => !canMove(view, 'certain', 'awaited')),
+        onMarking((view) => !canMove(view, 'certain', 'awaited')),
         {
           description: 'From every state, the process can still stop or wait.',
         },
       ),
       invariant(
         'every error is caught',
-        viewed((view) => failures(view).every(isForCaller)),
+        onMarking((view) => failures(view).every(isForCaller)),
         {
           description: 'An error that a subprocess throws has a handler.',
         },
@@ -78,7 +78,7 @@ export function bpmnModel({ graph }: BpmnProcess, name = 'process') {
         ? [
             invariant(
               'nothing stays half done',
-              viewed((view) => uncompensated(view).length === 0),
+              onMarking((view) => uncompensated(view).length === 0),
               {
                 description: 'A process that fails has compensated what it completed.',
               },
@@ -108,12 +108,12 @@ function describeMarking(view: View): string {
     if (kind === 'lost') return [`the message for ${node.name} does not come`];
     if (!isToken(place) || view.tokensIn(node).length > 0) return [];
     if (node.kind === 'process') return [`${node.name} is about to complete`];
-    const missing = isJoin(node) ? missingAt(view, node) : [];
+    const missing = isJoin(node) ? missingFlows(view, node) : [];
     if (missing.length > 0)
       return [`${node.name} waits for ${missing.map(({ source }) => source.name).join(' and ')}`];
-    const isTwice =
+    const isDuplicate =
       !isJoin(node) && [-1, 1].some((side) => view.places[position + side]?.node === node);
-    return [`${node.name} is next${isTwice ? ', twice' : ''}`];
+    return [`${node.name} is next${isDuplicate ? ', twice' : ''}`];
   });
   parts.push(...failures(view).map(({ name }) => `the process has failed at ${name}`));
   return parts.length === 0 ? 'no step is left' : [...new Set(parts)].join(', and ');

@@ -32,10 +32,10 @@ export function movesOf(view: View, token: Place): readonly Move[] {
   if (kind === 'message') return startByMessage(view, token);
   if (kind === 'flow') return isJoin(node) ? joinMoves(view, token) : entryMoves(view, token);
   if (isFlag(token)) return [];
-  return [...ownMoves(view, token), ...handlerMoves(view, token)];
+  return [...nodeMoves(view, token), ...handlerMoves(view, token)];
 }
 
-function ownMoves(view: View, token: Place): readonly Move[] {
+function nodeMoves(view: View, token: Place): readonly Move[] {
   const { node } = token;
   const leave = (label: string): readonly Move[] =>
     departureEffects(view, node).map((one) =>
@@ -103,18 +103,18 @@ function startMoves(view: View, token: Place): readonly Move[] {
   const startsAlone = (one: BpmnNode): boolean => one.trigger === 'timer' || isExternal(one);
   // If the processes can only start each other, one of them must have been started externally.
   const isClosed = net.processes.every((one) => {
-    const own = startsOf(one);
-    return own.length > 0 && !own.some(startsAlone);
+    const processStarts = startsOf(one);
+    return processStarts.length > 0 && !processStarts.some(startsAlone);
   });
-  const own = starts.filter(
+  const enabledStarts = starts.filter(
     (one) => startsAlone(one) || (isClosed && process === net.processes[0]),
   );
-  const moves = own.flatMap((start) =>
+  const moves = enabledStarts.flatMap((start) =>
     departureEffects(view, start).map((one) =>
       moveOf(token, startLabel(start), 'certain', begin, one),
     ),
   );
-  if (starts.some(({ receives }) => receives.length > 0) && !(isClosed && own.length > 0))
+  if (starts.some(({ receives }) => receives.length > 0) && !(isClosed && enabledStarts.length > 0))
     moves.push(moveOf(token, `${process.name} is idle`, 'certain', { takes: [token] }));
   return moves;
 }
@@ -151,14 +151,14 @@ function entryMoves(view: View, token: Place): readonly Move[] {
 }
 
 /** The incoming flows of a join for which it still waits (13.4.1, 13.4.3). */
-export function missingAt(view: View, join: BpmnNode): readonly Flow[] {
+export function missingFlows(view: View, join: BpmnNode): readonly Flow[] {
   const empty = join.incoming.filter((flow) => !view.has(view.net.on(flow)));
   if (join.kind === 'parallel' || empty.length === 0) return empty;
-  const isEmpty = new Set(empty);
+  const emptyFlows = new Set(empty);
   // Do not wait for a token that can also reach an already marked flow: it belongs to a later activation of the join.
   return view.tokensIn(join.parent).flatMap(({ node }) => {
     const reached = view.net.upstream(node)(join);
-    return reached.every((flow) => isEmpty.has(flow)) ? reached : [];
+    return reached.every((flow) => emptyFlows.has(flow)) ? reached : [];
   });
 }
 
@@ -167,7 +167,7 @@ function joinMoves(view: View, token: Place): readonly Move[] {
   const { incoming } = token.node;
   // Only the first incoming token generates the join's move, so that the move is listed once.
   if (incoming.find((flow) => has(net.on(flow))) !== token.flow) return [];
-  if (missingAt(view, token.node).length > 0) return [];
+  if (missingFlows(view, token.node).length > 0) return [];
   return gatewayMoves(view, token, { takes: incoming.map(net.on).filter(has) });
 }
 
@@ -216,6 +216,6 @@ function waitMoves(view: View, token: Place): readonly Move[] {
     !view.places.some(({ kind }) => kind === 'lost');
   if (!canBeLost) return moves;
   const loss = { takes: [token], puts: [view.net.at('lost', node)], passes: [node] };
-  const what = node.trigger === 'message' ? 'gets no message' : 'gets no event';
-  return [...moves, moveOf(token, `${node.name} ${what}`, 'loss', loss)];
+  const description = node.trigger === 'message' ? 'gets no message' : 'gets no event';
+  return [...moves, moveOf(token, `${node.name} ${description}`, 'loss', loss)];
 }

@@ -30,30 +30,30 @@ export function nameNodes(nodes: readonly BpmnNode[]): void {
  * next one `the second gateway after Check order`.
  */
 function makeUnique(all: readonly BpmnNode[]): void {
-  const near = neighbourMaps(all);
+  const neighbours = neighbourMaps(all);
   const times = new Map<string, number>();
   for (const { name } of all) times.set(name, (times.get(name) ?? 0) + 1);
   const isKnown = ({ name }: BpmnNode): boolean =>
     !/^the (gateway|event|subprocess|task)$/.test(name) && times.get(name) === 1;
   const known = new Set<BpmnNode>(all.filter(isKnown));
   const names = new Map([...known].map(({ id, name }) => [id, name]));
-  const taken = new Set(names.values());
+  const usedNames = new Set(names.values());
   const numbers = new Map<string, number>();
   const others = all
     .filter((node) => !known.has(node))
-    .map((node) => ({ node, after: namedNeighbours(node, near.before, known) }))
+    .map((node) => ({ node, after: namedNeighbours(node, neighbours.before, known) }))
     // Name the elements that are closest to a named predecessor first.
     .toSorted((one, other) => one.after.size - other.after.size);
   for (const { node, after } of others) {
-    const named = (found: ReadonlySet<BpmnNode>): readonly string[] =>
+    const knownNames = (found: ReadonlySet<BpmnNode>): readonly string[] =>
       [...found].filter((one) => known.has(one)).map((one) => one.name);
-    const places = [
-      ...describePosition('after', named(after)),
-      ...describePosition('before', named(namedNeighbours(node, near.behind, known))),
+    const qualifiers = [
+      ...describePosition('after', knownNames(after)),
+      ...describePosition('before', knownNames(namedNeighbours(node, neighbours.behind, known))),
     ];
-    for (const name of possibleNames(node.name, places, numbers)) {
-      if (taken.has(name)) continue;
-      taken.add(name);
+    for (const name of possibleNames(node.name, qualifiers, numbers)) {
+      if (usedNames.has(name)) continue;
+      usedNames.add(name);
       names.set(node.id, name);
       break;
     }
@@ -63,8 +63,8 @@ function makeUnique(all: readonly BpmnNode[]): void {
 
 function describePosition(side: string, names: readonly string[]): readonly string[] {
   if (names.length === 0) return [];
-  const shown = names.length > 2 ? names.slice(0, 1) : names;
-  return [` ${side} ${shown.join(' and ')}`];
+  const listed = names.length > 2 ? names.slice(0, 1) : names;
+  return [` ${side} ${listed.join(' and ')}`];
 }
 
 const ordinals = ['', 'first', 'second', 'third', 'fourth', 'fifth'];
@@ -77,11 +77,11 @@ const ordinal = (number: number): string =>
 /** Yields candidate names endlessly, best first. `numbers` holds the last ordinal used for each numbered name. */
 function* possibleNames(
   name: string,
-  places: readonly string[],
+  qualifiers: readonly string[],
   numbers: Map<string, number>,
 ): Generator<string> {
-  yield* places.length === 0 ? [name] : places.map((place) => `${name}${place}`);
-  const numbered = `${name.replace(/^the /, '')}${places[0] ?? ''}`;
+  yield* qualifiers.length === 0 ? [name] : qualifiers.map((qualifier) => `${name}${qualifier}`);
+  const numbered = `${name.replace(/^the /, '')}${qualifiers[0] ?? ''}`;
   for (let number = (numbers.get(numbered) ?? 1) + 1; ; number++) {
     numbers.set(numbered, number);
     yield `the ${ordinal(number)} ${numbered}`;
@@ -95,13 +95,13 @@ function neighbourMaps(
   all: readonly BpmnNode[],
 ): Readonly<Record<'before' | 'behind', Neighbours>> {
   const before = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
-  const behind = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
+  const successors = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
   for (const from of all)
     for (const { target } of exitsOf(from)) {
       before.get(target)?.push(from);
-      behind.get(from)?.push(target);
+      successors.get(from)?.push(target);
     }
-  return { before, behind };
+  return { before, behind: successors };
 }
 
 /** The maximum number of elements to search for a named neighbour. Farther ones do not help to identify a position. */

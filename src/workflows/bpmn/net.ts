@@ -5,9 +5,9 @@ import {
   type Channel,
   catcherOf,
   descendantsOf,
+  enclosingHandlers,
   exitsOf,
   type Flow,
-  handlersAround,
   isJoin,
   isMerge,
   isScope,
@@ -55,10 +55,10 @@ export interface Net {
 }
 
 export function memoized<T>(compute: (node: BpmnNode) => T): (node: BpmnNode) => T {
-  const known = new Map<BpmnNode, T>();
+  const cache = new Map<BpmnNode, T>();
   return (node) => {
-    if (!known.has(node)) known.set(node, compute(node));
-    return known.get(node) as T;
+    if (!cache.has(node)) cache.set(node, compute(node));
+    return cache.get(node) as T;
   };
 }
 
@@ -77,34 +77,35 @@ export const sendsOnEntry = (node: BpmnNode): boolean =>
 export const hasPlainCompensation = ({ kind, compensation }: BpmnNode): boolean =>
   kind === 'task' && compensation?.kind === 'task' && compensation.sends.length === 0;
 
-/** Builds the Petri net. With `only`, completion is not tracked for other tasks that have a plain compensation. */
-export function netOf(processes: readonly BpmnNode[], only?: BpmnNode): Net {
+/** Builds the Petri net. With `trackedActivity`, completion is not tracked for other tasks that have a plain compensation. */
+export function netOf(processes: readonly BpmnNode[], trackedActivity?: BpmnNode): Net {
   const nodes = processes.flatMap(inFlowOrder);
   const places: Place[] = [];
   const add = (kind: Place['kind'], node: BpmnNode, flow?: Flow): Place => {
     places.push({ index: places.length, kind, node, ...(flow && { flow }) });
     return places.at(-1) as Place;
   };
-  const ofEdge = new Map<Flow | Channel, Place>();
-  const ofNode = new Map<BpmnNode, Partial<Record<Place['kind'], Place>>>();
+  const placeByEdge = new Map<Flow | Channel, Place>();
+  const placesByNode = new Map<BpmnNode, Partial<Record<Place['kind'], Place>>>();
   for (const node of nodes) {
-    if (hasEntry(node)) for (const flow of node.incoming) ofEdge.set(flow, add('flow', node, flow));
+    if (hasEntry(node))
+      for (const flow of node.incoming) placeByEdge.set(flow, add('flow', node, flow));
     const active = add('active', node);
-    if (!hasEntry(node)) for (const flow of node.incoming) ofEdge.set(flow, active);
-    for (const channel of node.receives) ofEdge.set(channel, add('message', node));
-    ofNode.set(node, { active });
+    if (!hasEntry(node)) for (const flow of node.incoming) placeByEdge.set(flow, active);
+    for (const channel of node.receives) placeByEdge.set(channel, add('message', node));
+    placesByNode.set(node, { active });
   }
   const at = (kind: Place['kind'], node: BpmnNode): Place => {
-    const own = ofNode.get(node) as Partial<Record<Place['kind'], Place>>;
-    own[kind] ??= add(kind, node);
-    return own[kind];
+    const nodePlaces = placesByNode.get(node) as Partial<Record<Place['kind'], Place>>;
+    nodePlaces[kind] ??= add(kind, node);
+    return nodePlaces[kind];
   };
   const thrown = new Set(
     nodes.filter(({ kind }) => kind === 'throw' || kind === 'end').map(catcherOf),
   );
   const isCompensable: Net['isCompensable'] = memoized((node) =>
-    only !== undefined && hasPlainCompensation(node)
-      ? node === only
+    trackedActivity !== undefined && hasPlainCompensation(node)
+      ? node === trackedActivity
       : node.compensation !== undefined || node.children.some(isCompensable),
   );
   for (const node of nodes) if (isCompensable(node)) at('done', node);
@@ -114,7 +115,7 @@ export function netOf(processes: readonly BpmnNode[], only?: BpmnNode): Net {
     places,
     initial: processes.map((process) => at('ready', process).index),
     at,
-    on: (edge) => ofEdge.get(edge) as Place,
+    on: (edge) => placeByEdge.get(edge) as Place,
     branching: memoized(branchingOf),
     failures: memoized((task) => failuresOf(task, thrown)),
     isThrown: (handler) => thrown.has(handler),
@@ -133,7 +134,7 @@ function failuresOf(
 ): readonly BpmnNode[] {
   const found: BpmnNode[] = [];
   const caught = new Set<string | undefined>();
-  for (const handlers of handlersAround(task, 'error')) {
+  for (const handlers of enclosingHandlers(task, 'error')) {
     for (const handler of handlers)
       if (handler.host !== task && !caught.has(handler.code))
         if (handler.code === undefined || !thrown.has(handler)) found.push(handler);
@@ -163,7 +164,7 @@ function inFlowOrder(scope: BpmnNode): readonly BpmnNode[] {
 
 /** Whether an interrupting timer ends a wait in this node, whatever else happens. */
 export const hasTimeout = (node: BpmnNode): boolean =>
-  handlersAround(node, 'timer').some((timers) => timers.some(({ interrupts }) => interrupts));
+  enclosingHandlers(node, 'timer').some((timers) => timers.some(({ interrupts }) => interrupts));
 
 export const containsTask = (scope: BpmnNode): boolean =>
   descendantsOf(scope).some(({ kind }) => kind === 'task');

@@ -72,7 +72,7 @@ export function nodeOf(element: Element, parent: BpmnNode | undefined, xml: Bpmn
       element,
       `has a ${trigger} event definition, which BPMN forbids in an element of the type ${type}`,
     );
-  const isCatchingOnce = trigger === 'error' || trigger === 'cancel';
+  const alwaysInterrupts = trigger === 'error' || trigger === 'cancel';
   const { locate } = xml;
   return {
     id: element.id ?? `${parent?.id ?? 'process'}/${parent?.children.length ?? 0}`,
@@ -84,7 +84,7 @@ export function nodeOf(element: Element, parent: BpmnNode | undefined, xml: Bpmn
     code: codeOf(definition ?? element) ?? (trigger === 'link' ? labelOf(element) : undefined),
     reference: (definition?.errorRef ?? definition?.escalationRef)?.id ?? labelOf(element),
     interrupts:
-      isCatchingOnce || (element.cancelActivity !== false && element.isInterrupting !== false),
+      alwaysInterrupts || (element.cancelActivity !== false && element.isInterrupting !== false),
     isEventSubprocess: element.triggeredByEvent === true,
     isForCompensation: element.isForCompensation === true,
     isExecutable: element.isExecutable !== false,
@@ -108,6 +108,6 @@ function codeOf(definition: Element): string | undefined {
   // A handler of an error without a code catches every error (table 10.96).
   if (errorRef !== undefined) return errorRef.errorCode || undefined;
   if (escalationRef !== undefined) return escalationRef.escalationCode || undefined;
-  const named = messageRef ?? signalRef;
-  return named && (labelOf(named) || named.id);
+  const reference = messageRef ?? signalRef;
+  return reference && (labelOf(reference) || reference.id);
 }

@@ -53,10 +53,12 @@ export function withOutline(graph: BpmnGraph): BpmnProcess {
     ({ kind, trigger, host }) => kind === 'start' && trigger === 'error' && host,
   );
   // The start event of an event subprocess may share its name with another node, so its id is appended if needed.
-  const taken = new Set(listed.filter(({ host }) => host === undefined).map(({ name }) => name));
+  const usedNames = new Set(
+    listed.filter(({ host }) => host === undefined).map(({ name }) => name),
+  );
   const uniqueName = ({ host, name, id }: BpmnNode): string => {
-    const unique = host !== undefined && taken.has(name) ? `${name} (${id})` : name;
-    taken.add(unique);
+    const unique = host !== undefined && usedNames.has(name) ? `${name} (${id})` : name;
+    usedNames.add(unique);
     return unique;
   };
   return {

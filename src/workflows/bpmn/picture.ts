@@ -24,15 +24,15 @@ export function bpmnPicture(
   const passed = new Set(finding?.path);
   const [culprit] = finding?.ids ?? [];
   const markOf = (id: string): Mark => (id === culprit ? 'red' : passed.has(id) ? 'blue' : 'ink');
-  const shown = diagrams.filter((shapes) =>
+  const visibleDiagrams = diagrams.filter((shapes) =>
     shapes.some(({ id }) => (finding === undefined ? nodes.has(id) : markOf(id) !== 'ink')),
   );
   if (
-    shown.length === 0 ||
-    (culprit !== undefined && !shown.flat().some(({ id }) => id === culprit))
+    visibleDiagrams.length === 0 ||
+    (culprit !== undefined && !visibleDiagrams.flat().some(({ id }) => id === culprit))
   )
     return undefined;
-  const extents = shown.map(extentOf);
+  const extents = visibleDiagrams.map(extentOf);
   const width = Math.ceil(Math.max(480, ...extents.map((one) => one.width + 2 * margin)));
   const caption =
     finding === undefined
@@ -43,21 +43,21 @@ export function bpmnPicture(
           width - 2 * margin,
         );
   let height = margin + 18 * caption.length;
-  const planes = shown.map((shapes, index) => {
+  const planes = visibleDiagrams.map((shapes, index) => {
     const extent = extents[index] as Box;
     const transform = `translate(${margin - extent.x} ${height + margin - extent.y})`;
     height += Math.ceil(extent.height) + 2 * margin;
     // Draw larger shapes first, since they contain smaller ones, and flows last.
     const area = ({ bounds }: Shape): number =>
       bounds === undefined ? 0 : bounds.width * bounds.height;
-    const drawn = shapes
+    const elements = shapes
       .toSorted((a, b) => area(b) - area(a))
       .map((shape) =>
         shape.bounds === undefined
           ? edge(shape, markOf(shape.id))
           : figure(shape, shape.bounds, nodes.get(shape.id), markOf(shape.id)),
       );
-    return element('g', { transform }, drawn.join(''));
+    return element('g', { transform }, elements.join(''));
   });
   const arrows = (['ink', 'blue'] as const).map((mark) =>
     element(
@@ -113,14 +113,14 @@ function extentOf(shapes: Diagram): Box {
           (one) => one !== undefined,
         )),
   ]);
-  const least = (of: (box: Box) => number): number =>
-    boxes.reduce((min, box) => Math.min(min, of(box)), Number.POSITIVE_INFINITY);
-  const [x, y] = [least((box) => box.x), least((box) => box.y)];
+  const minOf = (select: (box: Box) => number): number =>
+    boxes.reduce((min, box) => Math.min(min, select(box)), Number.POSITIVE_INFINITY);
+  const [x, y] = [minOf((box) => box.x), minOf((box) => box.y)];
   return {
     x,
     y,
-    width: -least((box) => -box.x - box.width) - x,
-    height: -least((box) => -box.y - box.height) - y,
+    width: -minOf((box) => -box.x - box.width) - x,
+    height: -minOf((box) => -box.y - box.height) - y,
   };
 }
 
@@ -212,7 +212,7 @@ function figure(shape: Shape, box: Box, node: BpmnNode | undefined, mark: Mark):
           'stroke-width': 1.6,
           fill: isFilled && name !== 'message' ? colour(mark) : 'none',
         });
-  const beside = label(text, labelBounds ?? boxBelow(box), 'top');
+  const outerLabel = label(text, labelBounds ?? boxBelow(box), 'top');
   if (type.endsWith('Gateway'))
     return (
       halo +
@@ -221,7 +221,7 @@ function figure(shape: Shape, box: Box, node: BpmnNode | undefined, mark: Mark):
         d: `M${cx} ${y}L${x + width} ${cy}L${cx} ${y + height}L${x} ${cy}z`,
       }) +
       symbol(node?.kind) +
-      beside
+      outerLabel
     );
   if (type.endsWith('Event')) {
     const ring = (r: number): string =>
@@ -239,7 +239,7 @@ function figure(shape: Shape, box: Box, node: BpmnNode | undefined, mark: Mark):
       ring(width / 2) +
       inner +
       symbol(node?.trigger, node?.kind === 'end' || node?.kind === 'throw') +
-      beside
+      outerLabel
     );
   }
   const outline = element('rect', {
@@ -253,7 +253,7 @@ function figure(shape: Shape, box: Box, node: BpmnNode | undefined, mark: Mark):
   });
   if (type === 'Participant' || type === 'Lane') {
     const isUpright = height > width || textWidth(text, fontSize) > height;
-    const turned = element(
+    const rotatedLabel = element(
       'text',
       {
         transform: `translate(${x + 17} ${cy}) rotate(-90)`,
@@ -262,10 +262,10 @@ function figure(shape: Shape, box: Box, node: BpmnNode | undefined, mark: Mark):
       },
       escapeHtml(text),
     );
-    return outline + (isUpright ? label(text, { ...box, y: y + 4 }, 'top') : turned);
+    return outline + (isUpright ? label(text, { ...box, y: y + 4 }, 'top') : rotatedLabel);
   }
   if (!/Task$|Activity$|SubProcess$|Transaction$/.test(type))
-    return outline + (type.startsWith('Data') ? beside : label(text, box, 'middle'));
+    return outline + (type.startsWith('Data') ? outerLabel : label(text, box, 'middle'));
   const isExpanded = node?.kind === 'subprocess' && height > 110;
   const frame = element('rect', {
     ...stroke,

@@ -22,7 +22,7 @@ const maxDepth = 50;
  * `booking` alone. Throws a {@link UserError} that names the element and its line.
  */
 export async function readBpmn(text: string, file: string): Promise<BpmnProcess> {
-  const [, path = file, wanted] = /^(.*\.\w+)#([^#/\\]*)$/.exec(file) ?? [];
+  const [, path = file, selectedName] = /^(.*\.\w+)#([^#/\\]*)$/.exec(file) ?? [];
   const xml = await parseBpmn(text, path);
   const roots = xml.root.rootElements ?? [];
   const choreography = roots.find((one) => typeOf(one) === 'Choreography');
@@ -32,10 +32,12 @@ export async function readBpmn(text: string, file: string): Promise<BpmnProcess>
     (one) => typeOf(one) === 'Process' && one.flowElements?.some(isFlowNode),
   );
   if (all.length === 0) throw new UserError(`${path} has no process with elements`);
-  const chosen = all.filter(({ id }) => wanted === undefined || id === wanted);
+  const chosen = all.filter(({ id }) => selectedName === undefined || id === selectedName);
   if (chosen.length === 0) {
     const ids = all.map(({ id }) => id);
-    throw new UserError(`${path} has no process "${wanted}"${suggestion(wanted ?? '', ids)}`);
+    throw new UserError(
+      `${path} has no process "${selectedName}"${suggestion(selectedName ?? '', ids)}`,
+    );
   }
   const nodes = new Map<Element, BpmnNode>();
   const artifacts = roots.flatMap((one) => one.artifacts ?? []);
@@ -122,13 +124,13 @@ function connectLinks(nodes: Nodes): void {
   const links = [...nodes].filter(([, { trigger }]) => trigger === 'link');
   for (const [element, source] of links) {
     if (source.kind !== 'throw') continue;
-    const named = definitionOf(element as Element)?.target;
+    const linkTarget = definitionOf(element as Element)?.target;
     const candidates = links.filter(
       ([, one]) => one.kind === 'catch' && one.parent === source.parent,
     );
     const [, target] =
       candidates.find(
-        ([other]) => named !== undefined && definitionOf(other as Element) === named,
+        ([other]) => linkTarget !== undefined && definitionOf(other as Element) === linkTarget,
       ) ??
       candidates.find(([, one]) => one.code === source.code) ??
       [];

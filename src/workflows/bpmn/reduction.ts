@@ -22,7 +22,7 @@ import { movesOf } from './moves.ts';
 import { hasPlainCompensation, isToken, memoized, type Net, type Place } from './net.ts';
 
 /** Returns a function that lists the moves of the first independent token, or undefined if there is none. */
-export function reducer(net: Net) {
+export function createReducer(net: Net) {
   /** Whether messages or events from within a scope can outlast an interruption of it. */
   const hasLastingEffects = memoized(
     (scope) =>
@@ -118,26 +118,26 @@ export function reducer(net: Net) {
         othersReach(view, token, containsThrow);
       if (!isPlain || canBeCompensated()) return false;
     }
-    return node.parent === undefined || !meetsOthers(view, token);
+    return node.parent === undefined || !canMeetOthers(view, token);
   }
 
   /** Whether another token can reach a merge or an inclusive join whose behaviour this token affects. */
-  function meetsOthers(view: View, token: Place): boolean {
+  function canMeetOthers(view: View, token: Place): boolean {
     const { node } = token;
     const scope = node.parent as BpmnNode;
     const tokens = view.tokensIn(scope);
     if (tokens.length === 1) return false;
     const leadsTo = net.upstream(node);
-    const meetings = inclusiveJoins(scope).filter(
+    const joinPoints = inclusiveJoins(scope).filter(
       (join) => join === node || leadsTo(join).length > 1,
     );
-    if (token.kind === 'flow' && isMerge(node)) meetings.push(node);
-    if (meetings.length === 0) return false;
+    if (token.kind === 'flow' && isMerge(node)) joinPoints.push(node);
+    if (joinPoints.length === 0) return false;
     const others = isJoin(node)
       ? tokens.filter((one) => one.node !== node)
       : tokens.toSpliced(tokens.indexOf(token), 1);
     const reached = flowsReachedBy(net, others, node);
-    return meetings.some(({ incoming }) => incoming.some((flow) => reached.has(flow)));
+    return joinPoints.some(({ incoming }) => incoming.some((flow) => reached.has(flow)));
   }
 
   return (view: View, fits: (move: Move) => boolean): readonly Move[] | undefined => {
@@ -206,8 +206,12 @@ function othersReach(view: View, token: Place, matches: (node: BpmnNode) => bool
   );
 }
 
-/** A superset of the flows that these tokens can reach while the token at the node `resting` does not move. */
-function flowsReachedBy(net: Net, tokens: readonly Place[], resting: BpmnNode): ReadonlySet<Flow> {
+/** A superset of the flows that these tokens can reach while the token at the node `waitingNode` does not move. */
+function flowsReachedBy(
+  net: Net,
+  tokens: readonly Place[],
+  waitingNode: BpmnNode,
+): ReadonlySet<Flow> {
   const flows = new Set<Flow>();
   const passed = new Set<BpmnNode>();
   const pass = (node: BpmnNode): void => {
@@ -219,9 +223,9 @@ function flowsReachedBy(net: Net, tokens: readonly Place[], resting: BpmnNode): 
     if (flow === undefined) pass(node);
     else flows.add(flow);
   for (const { target } of flows) {
-    const held =
-      isJoin(target) && target.kind === 'inclusive' ? net.upstream(resting)(target) : undefined;
-    const needed = target.kind === 'parallel' ? target.incoming : (held ?? []);
+    const blockedFlows =
+      isJoin(target) && target.kind === 'inclusive' ? net.upstream(waitingNode)(target) : undefined;
+    const needed = target.kind === 'parallel' ? target.incoming : (blockedFlows ?? []);
     const isOpen =
       target.kind === 'parallel'
         ? needed.every((one) => flows.has(one))

@@ -17,13 +17,13 @@ type FindingText = Pick<Finding, 'what'> & Partial<Pick<Finding, 'fix' | 'severi
 /** A finding at the first of these nodes, with the moves that lead to it. */
 export function report(
   rule: RuleId,
-  about: readonly (BpmnNode | undefined)[],
-  words: FindingText,
+  involved: readonly (BpmnNode | undefined)[],
+  text: FindingText,
   path: readonly Move[] = [],
 ): Finding {
-  const nodes = [...new Set(about.filter((one) => one !== undefined))];
+  const nodes = [...new Set(involved.filter((one) => one !== undefined))];
   return findingOf(rule, {
-    ...words,
+    ...text,
     states: nodes.map(({ name }) => name),
     ids: nodes.map(({ id }) => id),
     location: (nodes[0] as BpmnNode).location,
@@ -36,8 +36,10 @@ export function report(
 
 export function listNodes(nodes: readonly BpmnNode[]): string {
   const names = [...new Set(nodes.map(({ name }) => name))];
-  const shown = names.length > 4 ? [...names.slice(0, 3), `${names.length - 3} more`] : names;
-  return shown.length > 1 ? `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}` : shown.join('');
+  const listed = names.length > 4 ? [...names.slice(0, 3), `${names.length - 3} more`] : names;
+  return listed.length > 1
+    ? `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)}`
+    : listed.join('');
 }
 
 export function joinDeadlock(
@@ -163,12 +165,12 @@ export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move
     after.find(({ kind, sends }) => kind === 'task' || kind === 'subprocess' || sends.length > 0) ??
     after.at(-1) ??
     merge;
-  const where = repeated === merge ? 'it' : merge.name;
+  const mergeName = repeated === merge ? 'it' : merge.name;
   return report(
     'missing-join',
     [merge, repeated, fork.kind === 'process' ? undefined : fork],
     {
-      what: `${repeated.name} can happen twice: two branches that begin at ${fork.name} reach ${where} without being joined`,
+      what: `${repeated.name} can happen twice: two branches that begin at ${fork.name} reach ${mergeName} without being joined`,
       fix:
         fork.kind === 'parallel' || fork.kind === 'inclusive'
           ? `join the branches with ${fork.kind === 'parallel' ? 'a parallel' : 'an inclusive'} gateway, or split them with an exclusive one if only one should run`

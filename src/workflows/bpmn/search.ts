@@ -28,7 +28,7 @@ export function search(slices: Iterable<Net>, options: SearchOptions) {
         move: ({ passes }) => {
           for (const element of passes) defects.reached.add(element);
         },
-        shouldContinue: (states) => shouldContinue(distinct + states, defects.soFar()),
+        shouldContinue: (states) => shouldContinue(distinct + states, defects.currentFindings()),
       },
       maxStates - distinct,
       isReduced,
@@ -40,6 +40,6 @@ export function search(slices: Iterable<Net>, options: SearchOptions) {
     if (!isComplete) break;
   }
   const defects = collector as Collector;
-  const findings = isComplete ? defects.all() : defects.soFar();
+  const findings = isComplete ? defects.all() : defects.currentFindings();
   return { findings, distinct, isComplete, isBounded };
 }

@@ -22,13 +22,13 @@ export function searchSliced(net: Net, options: SearchOptions) {
   const branches = nodes
     .filter(({ kind }) => kind !== 'exclusive' && kind !== 'event gateway')
     .reduce((sum, { outgoing }) => sum + Math.max(0, outgoing.length - 1), 1);
-  const trial = statesPerNode * nodes.length;
+  const trialBudget = statesPerNode * nodes.length;
   // If activities far outnumber branches, they are mostly sequential, and one search each would take quadratic time.
   const canSlice =
     branches > maxBranches && activities.length > 1 && activities.length <= 4 * branches;
-  if (!canSlice || options.maxStates <= trial) return search([net], options);
-  const whole = search([net], { ...options, maxStates: trial });
-  if (whole.isComplete || whole.distinct < trial) return whole;
+  if (!canSlice || options.maxStates <= trialBudget) return search([net], options);
+  const unsliced = search([net], { ...options, maxStates: trialBudget });
+  if (unsliced.isComplete || unsliced.distinct < trialBudget) return unsliced;
   return search(slicesOf(processes, activities), options);
 }
 

@@ -17,7 +17,7 @@ export function structureFindings(net: Net): readonly Finding[] {
   const handlers = new Set(net.nodes.map(({ compensation }) => compensation));
   // If the file uses compensation, a task without flows is probably a compensation handler that lacks its association.
   const compensates = net.nodes.some(({ trigger }) => trigger === 'compensate');
-  const hasStart = new Set(net.nodes.filter((scope) => startsOf(scope).length > 0));
+  const scopesWithStart = new Set(net.nodes.filter((scope) => startsOf(scope).length > 0));
   return net.nodes.flatMap((node): readonly Finding[] => {
     const { name, parent, host, trigger, kind, outgoing } = node;
     const disconnected = (what: string, fix: string, isHarmless = false) => [
@@ -31,7 +31,7 @@ export function structureFindings(net: Net): readonly Finding[] {
       lacksIncoming(node) &&
       !node.isInstantiating &&
       parent !== undefined &&
-      hasStart.has(parent)
+      scopesWithStart.has(parent)
     )
       return disconnected(
         trigger === 'link'
@@ -121,22 +121,22 @@ export function unreachedFindings(
     const isInClosedLoop =
       !isFirst && node.incoming.length > 0 && isFirstOfClosedLoop(node, reached);
     if (!(isFirst && !isBlocked) && !isInClosedLoop && !(isFirst && host !== undefined)) return [];
-    const behind = [...downstreamOf([node])].filter((one) => one !== node && !reached.has(one));
-    const never = isJoin(node)
+    const downstream = [...downstreamOf([node])].filter((one) => one !== node && !reached.has(one));
+    const problem = isJoin(node)
       ? 'never gets all its tokens'
       : isInClosedLoop
         ? 'is in a loop that nothing leads into'
         : node.kind === 'catch' || node.kind === 'start' || host !== undefined
           ? 'never occurs'
           : 'is never reached';
-    const so =
-      behind.length === 0
+    const consequence =
+      downstream.length === 0
         ? ''
-        : `, so ${listNodes(behind)} ${behind.length > 1 ? 'are' : 'is'} never reached`;
+        : `, so ${listNodes(downstream)} ${downstream.length > 1 ? 'are' : 'is'} never reached`;
     const isHandler = host !== undefined && node.receives.length === 0;
     return [
-      report('unreachable', [node, ...behind], {
-        what: `${node.name} ${never}${so}`,
+      report('unreachable', [node, ...downstream], {
+        what: `${node.name} ${problem}${consequence}`,
         ...(isHandler && { fix: 'throw what it catches, with the same code, or remove it' }),
         severity: isJoin(node) || isInClosedLoop ? 'error' : 'warning',
       }),

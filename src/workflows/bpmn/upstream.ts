@@ -20,7 +20,7 @@ export function upstreamOf(nodes: readonly BpmnNode[]): Upstream {
   const tableOf = (join: BpmnNode) => {
     const setOf = new Uint32Array(nodes.length);
     const sets: (readonly Flow[])[] = [[]];
-    const own = numbers.get(join);
+    const joinIndex = numbers.get(join);
     for (const flow of join.incoming) {
       // Every set from this index on contains the current flow, so a node with such a set was already visited.
       const firstNew = sets.length;
@@ -28,7 +28,7 @@ export function upstreamOf(nodes: readonly BpmnNode[]): Upstream {
       const pending = [sourceOf(flow)];
       for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
         const old = setOf[node] as number;
-        if (node === own || old >= firstNew) continue;
+        if (node === joinIndex || old >= firstNew) continue;
         extended[old] ??= sets.push([...(sets[old] ?? []), flow]) - 1;
         setOf[node] = extended[old];
         for (const before of predecessors[node] ?? []) pending.push(before);

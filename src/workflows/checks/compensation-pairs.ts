@@ -6,13 +6,13 @@ import { namedCompensations, phraseOf, reverses, wordsOf } from './pairs.ts';
 import { leadsTo, normalStates, reachableStates, statesFrom } from './reachability.ts';
 
 /** For each task that has one, its compensation. */
-export type Undoing = ReadonlyMap<string, string>;
+export type CompensationMap = ReadonlyMap<string, string>;
 
 export interface Compensations {
   /** For each task, its alternative compensations. Any one of them is enough. */
   readonly of: ReadonlyMap<Node, readonly Node[]>;
   /** Tasks that the user has paired. */
-  readonly given: ReadonlySet<Node>;
+  readonly explicit: ReadonlySet<Node>;
   /** Tasks whose compensation is only a guess from the Catchers. */
   readonly guessed: ReadonlySet<Node>;
   /** Tasks that have an inverse task but can run without it, because the input selects which of the two runs. */
@@ -25,7 +25,7 @@ export interface Compensations {
  */
 function areIndependent(graph: Graph, task: Node, compensation: Node): boolean {
   if (task.parent !== compensation.parent) return false;
-  const avoiding = (from: Node, barrier: Node): ReadonlySet<Node> =>
+  const reachableAvoiding = (from: Node, barrier: Node): ReadonlySet<Node> =>
     reachableFrom([from], (node) =>
       node === barrier ? [] : successorsOf(node).map((name) => nodeOf(graph, name)),
     );
@@ -33,18 +33,18 @@ function areIndependent(graph: Graph, task: Node, compensation: Node): boolean {
     node !== compensation && node.type !== 'Fail' && successorsOf(node).length === 0;
   const { start } = task.parent?.machines[task.branch] ?? graph;
   return (
-    [...avoiding(task, compensation)].some(succeeds) &&
-    avoiding(nodeOf(graph, start), task).has(compensation)
+    [...reachableAvoiding(task, compensation)].some(succeeds) &&
+    reachableAvoiding(nodeOf(graph, start), task).has(compensation)
   );
 }
 
 /**
- * Infers the compensation of each task. Entries of `given` override the inferred pairs for their task and their
+ * Infers the compensation of each task. Entries of `explicit` override the inferred pairs for their task and their
  * compensation; names that are not tasks are ignored.
  */
 export function compensationsOf(
   graph: Graph,
-  given: ReadonlyMap<string, readonly string[]> = new Map(),
+  explicit: ReadonlyMap<string, readonly string[]> = new Map(),
 ): Compensations {
   const tasks = taskNodes(graph);
   const reachable = reachableStates(graph);
@@ -58,7 +58,7 @@ export function compensationsOf(
   };
   const taskNamed = (name: string) =>
     [graph.all.get(name)].filter((node) => node?.type === 'Task') as Node[];
-  for (const [name, alternatives] of given)
+  for (const [name, alternatives] of explicit)
     for (const task of taskNamed(name))
       for (const compensation of alternatives.flatMap(taskNamed)) add(task, compensation);
   const userPaired = new Set([...pairs.keys(), ...used]);
@@ -116,7 +116,7 @@ export function compensationsOf(
   const inOrder = tasks.flatMap((task) =>
     pairs.has(task) ? [[task, pairs.get(task) as Node[]] as const] : [],
   );
-  return { of: new Map(inOrder), given: userPaired, guessed, optional };
+  return { of: new Map(inOrder), explicit: userPaired, guessed, optional };
 }
 
 /** Whether a name refers to an older resource: `DeleteOldSnapshot` does not undo the task that created a new one. */
@@ -147,20 +147,20 @@ const isGeneral = ({ name }: Node): boolean =>
 function reversesCall(compensation: Node, task: Node, isHandler: boolean): boolean {
   const [one, other] = [callOf(compensation), callOf(task)];
   if (one === undefined || one.service !== other?.service) return false;
-  const [[verb = '', ...object], [forwardPart = '', ...ownObject]] = [one.words, other.words];
-  if (object.join() !== ownObject.join()) return false;
-  if (forwardPart === 'put')
+  const [[verb = '', ...object], [forwardVerb = '', ...forwardObject]] = [one.words, other.words];
+  if (object.join() !== forwardObject.join()) return false;
+  if (forwardVerb === 'put')
     return verb === 'delete' && isHandler && targetOf(compensation) === targetOf(task);
   // A job that the task waited for has already ended, so it needs no compensation.
   if (
-    forwardPart === 'start' &&
+    forwardVerb === 'start' &&
     task.resource?.action?.includes('.') === true &&
     object[0] !== 'application'
   )
     return false;
   return (
-    reverses(verb, forwardPart === 'run' ? 'launch' : forwardPart) ||
-    (verb === 'enable' && forwardPart === 'disable')
+    reverses(verb, forwardVerb === 'run' ? 'launch' : forwardVerb) ||
+    (verb === 'enable' && forwardVerb === 'disable')
   );
 }
 
@@ -177,13 +177,14 @@ function mostRelated(compensation: Node, tasks: readonly Node[], graph: Graph): 
   const { verb, object } = phraseOf(compensation.name);
   const scores = tasks
     .map((task) => {
-      const forwardPart = phraseOf(task.name);
+      const forwardPhrase = phraseOf(task.name);
       const shared = object.filter(
         (word) =>
-          !/^\d+$/.test(word) && (forwardPart.object.includes(word) || forwardPart.verb === word),
+          !/^\d+$/.test(word) &&
+          (forwardPhrase.object.includes(word) || forwardPhrase.verb === word),
       );
       const isOpposite =
-        reverses(verb, forwardPart.verb) || (verb === 'refund' && movesMoney(task));
+        reverses(verb, forwardPhrase.verb) || (verb === 'refund' && movesMoney(task));
       return { task, score: shared.length + (isOpposite ? (verb === 'refund' ? 2 : 0.5) : 0) };
     })
     .filter(({ task, score }) => score > 0 && leadsTo(graph, task, [compensation]))

@@ -85,12 +85,14 @@ export class CompensationRule {
 
   /** The tasks whose effects remain uncompensated if the workflow fails after this edge. */
   uncompensatedAfter(edge: Edge): readonly Node[] {
-    return this.#effects.tasks.members(this.#leaking(edge, 'failure') & ~this.#withoutCompensation);
+    return this.#effects.tasks.members(
+      this.#leakedTasks(edge, 'failure') & ~this.#withoutCompensation,
+    );
   }
 
   findings(): readonly Candidate[] {
     if (this.#effects.tasks.all === 0n) return [];
-    const leaks = [...this.#afterFaults(), ...this.#withoutFaults()];
+    const leaks = [...this.#leaksAfterFaults(), ...this.#leaksWithoutFaults()];
     const paired = leaks
       .map((leak) => ({ ...leak, tasks: leak.tasks & ~this.#withoutCompensation }))
       .filter(({ tasks }) => tasks !== 0n);
@@ -107,17 +109,19 @@ export class CompensationRule {
       ...[...causes.values()].map((group) => this.#finding(group)),
       ...this.#skippedOwnCompensation(),
       ...[...this.#required].flatMap(([task, requirements]) =>
-        requirements.flatMap((one) => this.#noCompensation(task, one, leaks) ?? []).slice(0, 1),
+        requirements
+          .flatMap((one) => this.#missingCompensation(task, one, leaks) ?? [])
+          .slice(0, 1),
       ),
     ];
   }
 
-  #leaking(edge: Edge, outcome: Outcome): bigint {
+  #leakedTasks(edge: Edge, outcome: Outcome): bigint {
     const pending = this.#effects.after(edge, this.#pending[edge.from.id] as bigint);
     return pending & (this.#escaping[outcome][edge.to.id] as bigint);
   }
 
-  *#afterFaults(): Generator<Leak> {
+  *#leaksAfterFaults(): Generator<Leak> {
     const { graph, edges, normal, paths } = this.#context;
     const effects = this.#effects;
     const outlasting = outlastingStates(graph);
@@ -136,12 +140,12 @@ export class CompensationRule {
       const planned = compensatedNext[from.id] as bigint;
       const isIgnored = !doesWork(node) || node.catchers[catcher ?? -1]?.next === node.next;
       for (const outcome of ['failure', 'success'] as const) {
-        let tasks = this.#leaking(edge, outcome);
+        let tasks = this.#leakedTasks(edge, outcome);
         if (fault !== 'abort') tasks &= ~effects.tasks.bit(node);
         // A failing step of an error handler is blamed only for the tasks that the handler would have compensated.
         if (!normal.has(node) && fault !== 'abort') tasks &= planned;
         if (outcome === 'success' && isIgnored) tasks &= planned;
-        if (tasks !== 0n) yield* this.#attributed({ edge, tasks, outcome, site: node });
+        if (tasks !== 0n) yield* this.#attributeLeak({ edge, tasks, outcome, site: node });
       }
     }
   }
@@ -157,10 +161,10 @@ export class CompensationRule {
    * Moves a leak to the state where it is best fixed. An error that leaves a Parallel or Map should be caught on that
    * state, unless the uncompensated effect is inside it too.
    */
-  *#attributed(leak: Leak): Generator<Leak> {
+  *#attributeLeak(leak: Leak): Generator<Leak> {
     let { tasks, site } = leak;
-    const isOwn = leak.edge.kind === 'deadline' || this.#effects.compensatedBy(site) !== 0n;
-    for (; !isOwn && site.parent !== undefined; site = site.parent) {
+    const staysAtSite = leak.edge.kind === 'deadline' || this.#effects.compensatedBy(site) !== 0n;
+    for (; !staysAtSite && site.parent !== undefined; site = site.parent) {
       const inside = tasks & this.#effects.tasks.within(site.parent);
       if (inside !== 0n) yield { ...leak, tasks: inside, site };
       tasks &= ~inside;
@@ -169,7 +173,7 @@ export class CompensationRule {
   }
 
   /** The leaks on error-free paths: those that end in a Fail state, or that end while a lock or a cluster is held. */
-  *#withoutFaults(): Generator<Leak> {
+  *#leaksWithoutFaults(): Generator<Leak> {
     const { edges, paths } = this.#context;
     const effects = this.#effects;
     const pending = this.#pendingWithoutFaults;
@@ -253,10 +257,10 @@ export class CompensationRule {
     const { graph, compensations, normal } = this.#context;
     const isCompensatedLater = (task: Node): boolean =>
       leadsTo(graph, site, compensations.of.get(task) ?? []);
-    const isOwn = edge.kind === 'move' && edge.fault !== undefined;
+    const isTaskFault = edge.kind === 'move' && edge.fault !== undefined;
     // Only a note: the work is complete, and just the notification about it has failed.
     if (
-      isOwn &&
+      isTaskFault &&
       (isNotification(edge.node) || recordsSuccess(edge.node)) &&
       !edge.node.waitsForWorker &&
       !tasks.some(isCompensatedLater) &&
@@ -279,7 +283,7 @@ export class CompensationRule {
       needsCompensation(task) ||
       changesBusinessData(task) ||
       startsCompute(task) ||
-      compensations.given.has(task) ||
+      compensations.explicit.has(task) ||
       (normal.has(site) &&
         !expires(task) &&
         (this.#effects.tasks.bit(task) & (this.#compensatedOnError | ~this.#keptOnSuccess)) !== 0n);
@@ -330,10 +334,10 @@ export class CompensationRule {
       fix: `add a Catch for States.ALL to ${task.name} that leads to ${compensation.name}`,
       severity: context.normal.has(compensation) ? 'warning' : 'error',
     });
-    return this.#atFailureOf(task, finding);
+    return this.#candidatesAtFailure(task, finding);
   }
 
-  #atFailureOf(task: Node, finding: Finding): readonly Candidate[] {
+  #candidatesAtFailure(task: Node, finding: Finding): readonly Candidate[] {
     const edge = this.#context.edges.find(
       ({ node, fault, isRetry }) => node === task && fault === 'error' && isRetry !== true,
     );
@@ -343,39 +347,42 @@ export class CompensationRule {
   }
 
   /** Reports a task that has no compensation anywhere in the workflow, if a path needs one. */
-  #noCompensation(
+  #missingCompensation(
     task: Node,
     { after, although }: Requirement,
     leaks: readonly Leak[],
   ): Candidate | undefined {
-    const report = (consequence: string, more: Partial<Finding> = {}): Finding =>
+    const report = (consequence: string, overrides: Partial<Finding> = {}): Finding =>
       findingOf('no-compensation', {
         states: [task.name],
         what: `no task compensates ${task.name}${consequence}${although === undefined ? '' : `, although ${although}`}`,
         fix: `add a task that reverses ${task.name}, or name it under "compensations" in the config file`,
-        ...more,
+        ...overrides,
       });
     if (after === 'every path') return { finding: report('') };
     if (after === 'own failure')
-      return this.#atFailureOf(task, report(' if it fails after a partial effect'))[0];
+      return this.#candidatesAtFailure(task, report(' if it fails after a partial effect'))[0];
     const bit = this.#effects.tasks.bit(task);
     const isStep = (node: Node): boolean =>
       doesWork(node) ? !recordsSuccess(node) : phraseOf(node.name).verb === 'credit';
-    const own = leaks.filter(
+    const taskLeaks = leaks.filter(
       ({ tasks, edge }) => (tasks & bit) !== 0n && edge.fault !== undefined && isStep(edge.node),
     );
     // The items of a Map are often independent, such as the invoices of a billing run.
-    const isOfOtherItem = ({ edge }: Leak): boolean =>
+    const isSiblingItemFailure = ({ edge }: Leak): boolean =>
       edge.fault === 'abort' && edge.node.type === 'Map';
     const leak =
-      own.find(({ edge }) => lineage(edge.node).some(({ catchers }) => catchers.length > 0)) ??
-      own.find((one) => !isOfOtherItem(one)) ??
-      own[0];
+      taskLeaks.find(({ edge }) =>
+        lineage(edge.node).some(({ catchers }) => catchers.length > 0),
+      ) ??
+      taskLeaks.find((one) => !isSiblingItemFailure(one)) ??
+      taskLeaks[0];
     if (leak === undefined) return undefined;
     return {
       finding: report(`: ${causeOf(leak)}, its effect stays`, {
         states: [task.name, leak.edge.node.name],
-        severity: own.every(isOfOtherItem) && !holdsResource(task) ? 'warning' : 'error',
+        severity:
+          taskLeaks.every(isSiblingItemFailure) && !holdsResource(task) ? 'warning' : 'error',
       }),
       witness: () => this.#effects.witness(task, leak.edge, leak.outcome),
       isReproducedBy: (execution) => this.#leavesEffect(execution, task, leak.outcome),

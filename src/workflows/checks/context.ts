@@ -27,9 +27,11 @@ export interface Candidate {
 
 /** "A, B and C", with a count in place of the rest of a long list. */
 export function formatList(all: readonly (string | Node)[], limit = 5): string {
-  const shown = all.slice(0, limit).map((one) => (typeof one === 'string' ? one : one.name));
-  if (all.length > limit) shown[limit - 1] = `${all.length - limit + 1} more`;
-  return shown.length < 2 ? shown.join() : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+  const listed = all.slice(0, limit).map((one) => (typeof one === 'string' ? one : one.name));
+  if (all.length > limit) listed[limit - 1] = `${all.length - limit + 1} more`;
+  return listed.length < 2
+    ? listed.join()
+    : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)}`;
 }
 
 export const namesOf = (nodes: Iterable<Node>): readonly string[] =>

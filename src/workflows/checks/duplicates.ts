@@ -20,18 +20,20 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
   const { tasks } = effects;
   const mayTakeEffect = (edge: Edge): boolean =>
     takesEffect(edge) || (edge.from.phase === 'call' && isAmbiguous(edge.failure?.error));
-  const during = (edge: Edge, done: bigint): bigint =>
+  const effectsAfter = (edge: Edge, done: bigint): bigint =>
     effects.remaining(edge, done) | (mayTakeEffect(edge) ? tasks.bit(edge.node) : 0n);
   // Forget the effects on leaving the outermost retried state: re-entering it in a loop is new work, not a retry.
   const after = (edge: Edge, done: bigint): bigint => {
     const { node, to, isRetry } = edge;
-    const isLeft = isRetry !== true && to.phase === 'input' && edge.kind !== 'fork';
+    const leavesState = isRetry !== true && to.phase === 'input' && edge.kind !== 'fork';
     const isOutermost = node.parent === undefined || !isRetried(node.parent);
-    return isLeft && isOutermost ? during(edge, done) & ~tasks.within(node) : during(edge, done);
+    return leavesState && isOutermost
+      ? effectsAfter(edge, done) & ~tasks.within(node)
+      : effectsAfter(edge, done);
   };
   const done = solve(paths, 'forward', after);
   const repeatedBy = (edge: Edge): bigint =>
-    during(edge, edge.node.type === 'Task' ? 0n : (done[edge.from.id] as bigint)) &
+    effectsAfter(edge, edge.node.type === 'Task' ? 0n : (done[edge.from.id] as bigint)) &
     tasks.within(edge.node);
   const retries = edges.filter((edge) => edge.isRetry === true && repeatedBy(edge) !== 0n);
 
@@ -43,14 +45,14 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
     const task = repeated[0] as Node;
     const bit = tasks.bit(task);
     const edge = group.find((one) => (repeatedBy(one) & bit) !== 0n) as Edge;
-    const isOwn = node === task;
+    const isTaskRetry = node === task;
     const names = formatList(namesOf(repeated));
     const finding = findingOf('duplicate-effect', {
       states: namesOf(new Set([node, ...repeated])),
-      what: isOwn
+      what: isTaskRetry
         ? `${names} can take effect twice: it is retried after ${edge.fault === 'timeout' ? 'a timeout' : edge.failure?.error}, when the first attempt may have worked`
         : `${names} can take effect twice: a retry of ${node.name} runs all of its ${node.type === 'Map' ? 'items' : 'branches'} again from the start`,
-      fix: `${isOwn ? 'do not retry this error' : `move the Retry from ${node.name} to the tasks in it`}, or pass an idempotency key and list ${task.name} under "idempotent" in the config file`,
+      fix: `${isTaskRetry ? 'do not retry this error' : `move the Retry from ${node.name} to the tasks in it`}, or pass an idempotency key and list ${task.name} under "idempotent" in the config file`,
       severity:
         harmful.length > 0
           ? 'error'
@@ -61,15 +63,15 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
     const witness = (): readonly Edge[] | undefined => {
       const before = simplestPath(
         paths.initial,
-        (vertex, isDone) => vertex === edge.from && (isOwn || isDone),
+        (vertex, isDone) => vertex === edge.from && (isTaskRetry || isDone),
         (one, isDone) => (after(one, isDone ? bit : 0n) & bit) !== 0n,
       );
-      const again = simplestPath(
+      const retryPath = simplestPath(
         edge.to,
         (_, isDone) => isDone,
         (one) => one.node === task && takesEffect(one),
       );
-      return before && again && [...before, edge, ...again];
+      return before && retryPath && [...before, edge, ...retryPath];
     };
     return {
       finding,

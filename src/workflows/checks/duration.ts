@@ -11,64 +11,65 @@ import {
   targetsOf,
 } from '../semantics/graph.ts';
 
-export interface Longest {
+export interface MaxDuration {
   readonly seconds: number;
   /** Why there is no limit; undefined if there is one. */
   readonly unlimited?: string;
 }
 
 /** Lambda ends a function after 15 minutes. */
-const functionSeconds = 900;
+const lambdaLimitSeconds = 900;
 
-export function longestTime(definition: MachineDefinition): Longest {
+export function longestTime(definition: MachineDefinition): MaxDuration {
   const graph = graphOf(definition);
   const longest = machineTime(graph, graph);
   const limit = graph.deadline?.seconds;
   return limit === undefined ? longest : { seconds: Math.min(limit, longest.seconds) };
 }
 
-const unlimited = (reason: string): Longest => ({
+const unlimited = (reason: string): MaxDuration => ({
   seconds: Number.POSITIVE_INFINITY,
   unlimited: reason,
 });
 
-const longestOf = (times: readonly Longest[]): Longest =>
+const longestOf = (times: readonly MaxDuration[]): MaxDuration =>
   times.reduce((a, b) => (b.seconds > a.seconds ? b : a), { seconds: 0 });
 
-function machineTime(graph: Graph, { start }: Machine): Longest {
-  const times = new Map<string, Longest>();
+function machineTime(graph: Graph, { start }: Machine): MaxDuration {
+  const times = new Map<string, MaxDuration>();
   for (const name of postorder([start], (one) => targetsOf(nodeOf(graph, one)))) {
     const node = nodeOf(graph, name);
-    const own = stateTime(graph, node);
+    const stateDuration = stateTime(graph, node);
     const after = longestOf(
       targetsOf(node).map(
         (next) =>
           times.get(next) ?? unlimited(`the workflow can loop back to ${next} indefinitely`),
       ),
     );
-    const reason = own.unlimited ?? after.unlimited;
+    const reason = stateDuration.unlimited ?? after.unlimited;
     times.set(
       name,
-      reason === undefined ? { seconds: own.seconds + after.seconds } : unlimited(reason),
+      reason === undefined ? { seconds: stateDuration.seconds + after.seconds } : unlimited(reason),
     );
   }
-  return times.get(start) as Longest;
+  return times.get(start) as MaxDuration;
 }
 
 /** After this many retries the delay is assumed to stay the same. */
 const maxGrowingDelays = 1000;
 
-function stateTime(graph: Graph, node: Node): Longest {
+function stateTime(graph: Graph, node: Node): MaxDuration {
   const attempt = attemptTime(graph, node);
   if (attempt.unlimited !== undefined) return attempt;
   let { seconds } = attempt;
   for (const retrier of node.retriers) {
-    const growing = Math.min(retrier.maxAttempts, maxGrowingDelays);
-    for (let count = 0; count < growing; count++)
+    const growingRetries = Math.min(retrier.maxAttempts, maxGrowingDelays);
+    for (let count = 0; count < growingRetries; count++)
       seconds += attempt.seconds + backoffSeconds(retrier, count);
-    if (retrier.maxAttempts > growing)
+    if (retrier.maxAttempts > growingRetries)
       seconds +=
-        (retrier.maxAttempts - growing) * (attempt.seconds + backoffSeconds(retrier, growing));
+        (retrier.maxAttempts - growingRetries) *
+        (attempt.seconds + backoffSeconds(retrier, growingRetries));
   }
   return Number.isFinite(seconds)
     ? { seconds }
@@ -79,13 +80,13 @@ function stateTime(graph: Graph, node: Node): Longest {
 function attemptTime(
   graph: Graph,
   { name, type, wait, timeout, resource, waitsForWorker, machines }: Node,
-): Longest {
+): MaxDuration {
   const limit = wait ?? timeout;
   if (limit?.seconds !== undefined) return { seconds: limit.seconds };
   if (wait !== undefined) return unlimited(`the duration of ${name} depends on the data`);
   if (type === 'Task') {
     if ((resource?.kind === 'function' || resource?.service === 'lambda') && !waitsForWorker)
-      return { seconds: functionSeconds };
+      return { seconds: lambdaLimitSeconds };
     return unlimited(
       timeout === undefined
         ? `${name} has no time limit`

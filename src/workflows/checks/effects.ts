@@ -5,20 +5,20 @@ import { isReadingVerb, phraseOf, wordsOf } from './pairs.ts';
 
 /** Memoizes a property of a node. */
 function memoized<T>(compute: (node: Node) => T): (node: Node) => T {
-  const known = new WeakMap<Node, T>();
+  const cache = new WeakMap<Node, T>();
   return (node) => {
-    if (!known.has(node)) known.set(node, compute(node));
-    return known.get(node) as T;
+    if (!cache.has(node)) cache.set(node, compute(node));
+    return cache.get(node) as T;
   };
 }
 
 /** Services that run the user's own code, so that only the task's name indicates what it does. */
-const generic = /^(lambda|http|apigateway|open|states|sfn|ecs|batch)$/;
+const genericServices = /^(lambda|http|apigateway|open|states|sfn|ecs|batch)$/;
 
 /** The service and the words of the API action, if they indicate what the task does. */
 export const callOf = memoized(({ resource }) => {
   const [service, action = ''] = (resource && apiOf(resource)) ?? [];
-  return service === undefined || generic.test(service)
+  return service === undefined || genericServices.test(service)
     ? undefined
     : { service, words: wordsOf(action.replace(/^batch(?=[A-Z])/, '')) };
 });

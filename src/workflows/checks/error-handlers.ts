@@ -80,12 +80,12 @@ function handlerTasks(context: RuleContext, path: readonly Node[]): readonly Nod
   const tasks = path
     .flatMap((node) => [node, ...node.machines.flatMap(nodesWithin)])
     .filter(({ type }) => type === 'Task');
-  const own = tasks.filter((task) => !normal.has(task) || !doesWork(task));
+  const handlerOnly = tasks.filter((task) => !normal.has(task) || !doesWork(task));
   // After a report, one last regular step acts as a `finally`.
-  const isFinally = (task: Node): boolean => task.next === undefined && own.some(isReport);
-  if (!tasks.every((task) => own.includes(task) || isFinally(task))) return [];
+  const isFinally = (task: Node): boolean => task.next === undefined && handlerOnly.some(isReport);
+  if (!tasks.every((task) => handlerOnly.includes(task) || isFinally(task))) return [];
   const onSuccess = new Set(path.flatMap((node) => successBranchesOf(context, node)));
-  return own.filter((task) => !onSuccess.has(task));
+  return handlerOnly.filter((task) => !onSuccess.has(task));
 }
 
 /**

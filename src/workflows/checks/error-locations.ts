@@ -12,11 +12,11 @@ import { isCallback, resourceOf } from '../semantics/resources.ts';
 export type Locations = readonly (readonly Step[])[];
 
 /** The location that covers the entire data. */
-const everything: Locations = [[]];
+const rootLocation: Locations = [[]];
 
 export function afterCatcher({ ResultPath: path, Output: output }: JsonObject): Locations {
-  if (output !== undefined) return inOutput(output, [], everything, everything);
-  return path === null ? [] : withResultAt([], path ?? '$', everything);
+  if (output !== undefined) return inOutput(output, [], rootLocation, rootLocation);
+  return path === null ? [] : withResultAt([], path ?? '$', rootLocation);
 }
 
 /**
@@ -25,14 +25,14 @@ export function afterCatcher({ ResultPath: path, Output: output }: JsonObject): 
  */
 export function afterState(state: StateDefinition, raw: Locations, isHandler: boolean): Locations {
   const { InputPath, Parameters, Result, ResultSelector, ResultPath, OutputPath, Output } = state;
-  const written = isHandler ? everything : [];
-  const effective = selected(raw, InputPath);
+  const written = isHandler ? rootLocation : [];
+  const effective = selectLocations(raw, InputPath);
   const payload = Parameters === undefined ? effective : inTemplate(Parameters, effective, written);
   const hasResult = ['Task', 'Map', 'Parallel'].includes(state.Type);
   const response =
-    isAcknowledgement(state) || (payload.length === 0 && !isHandler) ? [] : everything;
-  const own = Result === undefined ? payload : inTemplate(Result, [], written);
-  const result = hasResult ? response : own;
+    isAcknowledgement(state) || (payload.length === 0 && !isHandler) ? [] : rootLocation;
+  const passResult = Result === undefined ? payload : inTemplate(Result, [], written);
+  const result = hasResult ? response : passResult;
   if (Output !== undefined) return inOutput(Output, raw, result, written);
   const selectedResult =
     ResultSelector === undefined ? result : inTemplate(ResultSelector, result, written);
@@ -42,7 +42,7 @@ export function afterState(state: StateDefinition, raw: Locations, isHandler: bo
     : ResultPath === null
       ? raw
       : withResultAt(raw, ResultPath ?? '$', selectedResult);
-  return selected(after, OutputPath);
+  return selectLocations(after, OutputPath);
 }
 
 const writes = /^(publish|send|put|post|delete|remove|update|create|add|tag|stop|cancel|terminate)/;
@@ -55,17 +55,17 @@ function isAcknowledgement(state: StateDefinition): boolean {
   return service !== undefined && writes.test(action) && !isCallback(state);
 }
 
-function selected(locations: Locations, path: Json | undefined): Locations {
+function selectLocations(locations: Locations, path: Json | undefined): Locations {
   if (path === undefined) return locations;
   if (path === null) return [];
-  return within(locations, String(path));
+  return locationsWithin(locations, String(path));
 }
 
 /** The error locations within the value at `path`. A variable always counts: it may have been set due to the error. */
-function within(locations: Locations, path: string): Locations {
+function locationsWithin(locations: Locations, path: string): Locations {
   if (path.startsWith('$$')) return [];
   const steps = definiteSteps(path);
-  if (steps === undefined) return /^\$\w/.test(path) || locations.length > 0 ? everything : [];
+  if (steps === undefined) return /^\$\w/.test(path) || locations.length > 0 ? rootLocation : [];
   return locations.flatMap((location) => {
     const isInside = steps.every(
       (step, index) => index >= location.length || isSame(step, location[index]),
@@ -94,7 +94,7 @@ function inTemplate(value: Json, locations: Locations, written: Locations): Loca
     const found = !isCall
       ? inTemplate(one as Json, locations, written)
       : isPath(one)
-        ? within(locations, one)
+        ? locationsWithin(locations, one)
         : written;
     return found.map((location) => [isCall ? name.slice(0, -2) : name, ...location]);
   });
@@ -110,6 +110,6 @@ function inOutput(value: Json, input: Locations, result: Locations, written: Loc
       inOutput(one as Json, input, result, written).map((location) => [name, ...location]),
     );
   const [, from, path = ''] = plainQuery.exec(String(value)) ?? [];
-  if (from !== undefined) return within(from === 'input' ? input : result, `$${path}`);
-  return isExpression(value) && input.length + result.length > 0 ? everything : written;
+  if (from !== undefined) return locationsWithin(from === 'input' ? input : result, `$${path}`);
+  return isExpression(value) && input.length + result.length > 0 ? rootLocation : written;
 }

@@ -172,36 +172,39 @@ function coverageOf(
         !task.heartbeat,
     ),
   );
-  const when = (condition: boolean, phrase: string) => (condition ? [phrase] : []);
+  const includeIf = (condition: boolean, phrase: string) => (condition ? [phrase] : []);
   return {
     checked: [
       'waits without a timeout',
-      ...when(hasPairs, 'missing compensation'),
+      ...includeIf(hasPairs, 'missing compensation'),
       'retries that repeat an effect',
       'uncaught timeouts',
-      ...when(graph.hasData, 'fields that are certainly missing'),
-      ...when(graph.hasData, 'swallowed errors'),
+      ...includeIf(graph.hasData, 'fields that are certainly missing'),
+      ...includeIf(graph.hasData, 'swallowed errors'),
       'loops',
       'unreachable states',
     ],
     notChecked: [
-      ...when(
+      ...includeIf(
         !hasPairs,
         'compensation (no pair of tasks was recognised; name one with --undo TASK=UNDO)',
       ),
-      ...when(
+      ...includeIf(
         unknownTasks.length > 0 && graph.deadline === undefined,
         `whether ${formatList(unknownTasks, 3)} can wait forever (unknown Resource)`,
       ),
-      ...when(
+      ...includeIf(
         hasPairs && graph.deadline !== undefined,
         "the workflow's timeout during a slow task",
       ),
-      ...when(
+      ...includeIf(
         paths.widened.size > 0,
         `the data at ${formatList(namesOf(paths.widened), 3)} (too many shapes)`,
       ),
-      ...when(witnesses !== undefined, `counterexamples after the first ${witnesses} findings`),
+      ...includeIf(
+        witnesses !== undefined,
+        `counterexamples after the first ${witnesses} findings`,
+      ),
       'errors that depend on the input or on results of tasks',
     ],
   };

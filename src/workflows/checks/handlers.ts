@@ -130,7 +130,7 @@ export function uncaughtTimeouts(context: RuleContext): readonly Candidate[] {
   });
 }
 
-/** Reports Choice states without a Default. `leftBy` gives the tasks that remain uncompensated after an edge. */
+/** Reports Choice states without a Default. `uncompensatedAfter` gives the tasks that remain uncompensated after an edge. */
 export function missingDefaults(
   context: RuleContext,
   uncompensatedAfter: (edge: Edge) => readonly Node[],

@@ -15,9 +15,9 @@ export function loopFindings(context: RuleContext): readonly Candidate[] {
   const { graph } = context;
   const infinite = infiniteLoops(context);
   if (graph.deadline !== undefined) return infinite;
-  const known = new Set(infinite.flatMap(({ finding }) => finding.states));
+  const reported = new Set(infinite.flatMap(({ finding }) => finding.states));
   const unbounded = loopsOf(graph)
-    .filter((loop) => !loop.some(({ name }) => known.has(name)) && !loop.some(countsRounds))
+    .filter((loop) => !loop.some(({ name }) => reported.has(name)) && !loop.some(countsRounds))
     .map((loop) => {
       const states = namesOf(loop);
       const what = `${formatList(states)} can repeat without a limit, and the workflow has no timeout`;
@@ -35,14 +35,16 @@ const countsRounds = ({ definition: { Choices: rules } }: Node): boolean =>
 /** Cycles that only an error can end. */
 function infiniteLoops({ graph, paths }: RuleContext): readonly Candidate[] {
   if (!paths.isComplete) return [];
-  const regular = ({ out }: Vertex): readonly Edge[] => out.filter(isFaultFree);
+  const faultFreeEdges = ({ out }: Vertex): readonly Edge[] => out.filter(isFaultFree);
   const hasEnd = graph.nodes.some(
     (node) => node.type !== 'Fail' && successorsOf(node).length === 0,
   );
   const found = new Map<string, Candidate>();
-  for (const cycle of cyclesOf(paths.vertices, (vertex) => regular(vertex).map(({ to }) => to))) {
+  for (const cycle of cyclesOf(paths.vertices, (vertex) =>
+    faultFreeEdges(vertex).map(({ to }) => to),
+  )) {
     const members = new Set(cycle);
-    if (cycle.some((vertex) => regular(vertex).some(({ to }) => !members.has(to)))) continue;
+    if (cycle.some((vertex) => faultFreeEdges(vertex).some(({ to }) => !members.has(to)))) continue;
     const nodes = new Set(cycle.flatMap(({ node }) => node ?? []));
     const stuck = [...nodes].find((node) =>
       successorsOf(node).some((name) => !nodes.has(nodeOf(graph, name))),

@@ -124,14 +124,14 @@ function severities(
   const handledKinds = new Set(handled.map(kindOf));
   const isMajor = (node: Node): boolean =>
     kindOf(node) === 'work' || (hasWildcard && handledKinds.has(kindOf(node)));
-  const major = unhandled.filter(isMajor).length;
+  const majorCount = unhandled.filter(isMajor).length;
   const maxMajor = (reports ? maxUnhandledRatio : 1) * handled.length;
   const isRare = 2 * unhandled.length <= handled.length;
-  const isForAll = isGeneral(convention);
+  const isGeneralHandler = isGeneral(convention);
   return (node) => {
-    if (isCovered(node) && !(isRare && isForAll)) return undefined;
-    const isOutlier = unhandled.length === 1 && (isRare || isForAll);
-    const isOneOfFew = isRare || (hasWildcard && isForAll && major <= maxMajor);
+    if (isCovered(node) && !(isRare && isGeneralHandler)) return undefined;
+    const isOutlier = unhandled.length === 1 && (isRare || isGeneralHandler);
+    const isOneOfFew = isRare || (hasWildcard && isGeneralHandler && majorCount <= maxMajor);
     if (isMajor(node) ? isOutlier || isOneOfFew : isOutlier && hasWildcard) return 'error';
     return unhandled.length <= handled.length ? 'warning' : undefined;
   };

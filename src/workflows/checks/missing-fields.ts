@@ -9,7 +9,7 @@ import type { Node } from '../semantics/graph.ts';
 import { type Candidate, formatList, namesOf, type RuleContext } from './context.ts';
 import { pathThrough } from './handlers.ts';
 
-/** Reports states that read a missing field. `leftBy` gives the tasks that remain uncompensated after an edge. */
+/** Reports states that read a missing field. `uncompensatedAfter` gives the tasks that remain uncompensated after an edge. */
 export function missingFields(
   context: RuleContext,
   uncompensatedAfter: (edge: Edge) => readonly Node[],
@@ -22,16 +22,16 @@ export function missingFields(
     const { edge, catches, isCertain } =
       origins.find((one) => one.isCertain) ?? (origins[0] as (typeof origins)[number]);
     const { path, holder } = edge.missing as NonNullable<Edge['missing']>;
-    const catching = [...new Set(catches.map((one) => one.node))];
+    const catchingNodes = [...new Set(catches.map((one) => one.node))];
     const [first] = catches;
     const replaces = first !== undefined && replacesInput(first);
-    const when =
-      first === undefined ? '' : `after the Catch of ${formatList(namesOf(catching), 3)}, `;
+    const catchText =
+      first === undefined ? '' : `after the Catch of ${formatList(namesOf(catchingNodes), 3)}, `;
     const left = namesOf(uncompensatedAfter(edge));
     const error = node.isQuery ? 'States.QueryEvaluationError' : 'States.Runtime';
     const finding = findingOf('missing-field', {
-      states: namesOf(new Set([...(replaces ? catching : []), node])),
-      what: `${when}${node.name} reads ${path} from ${describeShape(holder)}, and fails with ${error}${left.length > 0 ? ` without compensating ${formatList(left)}` : ''}`,
+      states: namesOf(new Set([...(replaces ? catchingNodes : []), node])),
+      what: `${catchText}${node.name} reads ${path} from ${describeShape(holder)}, and fails with ${error}${left.length > 0 ? ` without compensating ${formatList(left)}` : ''}`,
       fix: replaces
         ? `keep the input in the Catch of ${first.node.name}: ${first.node.isQuery ? `set Output to {% $merge([$states.input, {'error': $states.errorOutput}]) %}` : 'set "ResultPath": "$.error"'}`
         : `give ${node.name} data that contain ${path} on this path, or read another field`,

@@ -58,10 +58,10 @@ export class MockWriter implements Probe {
       // The path does not constrain the last result, so reuse an earlier result of the task, which later states can
       // read.
       const last = this.#responses.at(-1)?.id;
-      const known = calls.findLast(({ id }) => this.#values[id] !== undefined)?.id;
+      const lastDefinedId = calls.findLast(({ id }) => this.#values[id] !== undefined)?.id;
       const outcomes = calls.map(({ response, id }): JsonObject => {
         if (response === 'return')
-          return { Return: this.#valueOf(id === last ? (known ?? id) : id) };
+          return { Return: this.#valueOf(id === last ? (lastDefinedId ?? id) : id) };
         return response === 'never'
           ? { NoResponse: true }
           : { Throw: { Error: response.error, Cause: 'injected' } };
@@ -81,11 +81,11 @@ export class MockWriter implements Probe {
   }
 
   #valueOf(id: string): Json {
-    const doubled = (_: string, value: unknown): unknown =>
+    const duplicateItems = (_: string, value: unknown): unknown =>
       this.needsTwoItems && Array.isArray(value) && value.length === 1
         ? [value[0], value[0]]
         : value;
-    return JSON.parse(JSON.stringify(this.#values[id] ?? {}, doubled)) as Json;
+    return JSON.parse(JSON.stringify(this.#values[id] ?? {}, duplicateItems)) as Json;
   }
 
   #holderOf(origin: Origin): readonly [Tree, string | number] {

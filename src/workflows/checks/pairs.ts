@@ -94,8 +94,8 @@ export function phraseOf(name: string): Phrase {
 
 const singular = (word: string): string => word.replace(/(?<=\w\w[^su])s$/, '');
 
-const includesAll = (all: readonly string[], some: readonly string[]): boolean =>
-  some.length > 0 && some.every((word) => all.includes(word));
+const includesAll = (all: readonly string[], subset: readonly string[]): boolean =>
+  subset.length > 0 && subset.every((word) => all.includes(word));
 
 /** For each task, the tasks that compensate it by their names. */
 export function namedCompensations(names: readonly string[]): Map<string, string[]> {
@@ -110,11 +110,12 @@ export function namedCompensations(names: readonly string[]): Map<string, string
   const pairs = new Map<string, string[]>();
   for (const { name, verb, object } of phrases.filter(({ isReversing }) => isReversing)) {
     const isOpposite = (one: Phrase): boolean => reverses(verb, one.verb);
-    const same = byObject.get(object.join()) ?? [];
-    let tasks = same.filter(isOpposite);
+    const sameObject = byObject.get(object.join()) ?? [];
+    let tasks = sameObject.filter(isOpposite);
     // A generic reversing verb pairs with the only task that has the same object, as `RefundPayment` with `TakePayment`.
     const isGeneral = generalVerbs.includes(verb) || /^(refund|cancel|release)$/.test(verb);
-    if (tasks.length === 0 && same.length === 1 && object.length > 0 && isGeneral) tasks = same;
+    if (tasks.length === 0 && sameObject.length === 1 && object.length > 0 && isGeneral)
+      tasks = sameObject;
     if (tasks.length === 0)
       tasks = forward.filter(
         (one) =>

@@ -32,19 +32,22 @@ export class PendingEffects {
     this.#context = context;
     this.tasks = new TaskSet(tasks);
     for (const [task, alternatives] of context.compensations.of)
-      for (const undo of alternatives)
-        this.#compensated.set(undo, this.compensatedBy(undo) | this.tasks.bit(task));
+      for (const compensation of alternatives)
+        this.#compensated.set(
+          compensation,
+          this.compensatedBy(compensation) | this.tasks.bit(task),
+        );
     this.#faultFree = reachableFrom([context.paths.initial], ({ out }) =>
       out.filter(isFaultFree).map(({ to }) => to),
     );
   }
 
-  compensatedBy(undo: Node): bigint {
-    return this.#compensated.get(undo) ?? 0n;
+  compensatedBy(compensation: Node): bigint {
+    return this.#compensated.get(compensation) ?? 0n;
   }
 
   /**
-   * The effects in `held` that are still uncompensated after an edge. A path follows only one Parallel branch, so the
+   * The effects in `pending` that are still uncompensated after an edge. A path follows only one Parallel branch, so the
    * compensations in the other branches are applied when that branch ends.
    */
   remaining(edge: Edge, pending: bigint): bigint {

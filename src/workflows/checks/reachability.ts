@@ -14,7 +14,7 @@ import {
 type Targets = (node: Node) => readonly string[];
 
 /** The first state of each of the node's branches, and its targets. */
-const following = (graph: Graph, node: Node, targets: Targets): readonly Node[] =>
+const nextStates = (graph: Graph, node: Node, targets: Targets): readonly Node[] =>
   [...node.machines.map(({ start }) => start), ...targets(node)].map((name) => nodeOf(graph, name));
 
 /** These states and all that are reachable from them. With `successorsOf`, no Catcher is followed. */
@@ -22,7 +22,7 @@ export const statesFrom = (
   graph: Graph,
   roots: readonly Node[],
   targets: Targets = targetsOf,
-): ReadonlySet<Node> => reachableFrom(roots, (node) => following(graph, node, targets));
+): ReadonlySet<Node> => reachableFrom(roots, (node) => nextStates(graph, node, targets));
 
 /** The states that an execution without errors can reach. */
 export const normalStates = (graph: Graph): ReadonlySet<Node> =>
@@ -54,7 +54,7 @@ export function leadsTo(
   );
   for (const node of reached) {
     if (goals.includes(node)) return true;
-    for (const next of following(graph, node, targets)) reached.add(next);
+    for (const next of nextStates(graph, node, targets)) reached.add(next);
   }
   return false;
 }
@@ -68,7 +68,7 @@ export function statesBefore(
   if (goals.length === 0) return new Set();
   const nodes = [...graph.all.values()];
   const incoming = groupBy(
-    nodes.flatMap((node) => following(graph, node, targets).map((next) => ({ node, next }))),
+    nodes.flatMap((node) => nextStates(graph, node, targets).map((next) => ({ node, next }))),
     ({ next }) => next,
   );
   const reaching = reachableFrom(goals, (one) => (incoming.get(one) ?? []).map(({ node }) => node));

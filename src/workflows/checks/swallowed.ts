@@ -59,7 +59,7 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
     if (end === undefined) return [];
     const after = simplestPath(
       edge.to,
-      ({ phase }, isPast) => isPast && phase === 'ended',
+      ({ phase }, hasPassedCatch) => hasPassedCatch && phase === 'ended',
       (one) => (isFaultFree(one) ? one.node === end : undefined),
     );
     if (after === undefined) return [];

@@ -15,7 +15,7 @@ export interface Witness {
 }
 
 /** A Parallel or Map that the path has entered. */
-interface Entered {
+interface ForkFrame {
   readonly vertex: Vertex;
   readonly input: Shape;
   readonly firstResponse: number;
@@ -42,7 +42,11 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
   };
 
   /** Follows a branch that the path itself does not enter, to one of its ends. */
-  const sibling = ({ vertex, input }: Entered, branch: number, isEnd: (end: Vertex) => boolean) => {
+  const followSibling = (
+    { vertex, input }: ForkFrame,
+    branch: number,
+    isEnd: (end: Vertex) => boolean,
+  ) => {
     const first = vertex.out.find(({ kind, to }) => kind === 'fork' && to.branch === branch)?.to;
     const found =
       first && simplestPath(first, isEnd, ({ to }) => (isInside(to, vertex) ? false : undefined));
@@ -54,7 +58,7 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
 
   const follow = (pathEdges: readonly Edge[], initial: Shape): Step[] => {
     const steps: Step[] = [];
-    const stack: Entered[] = [];
+    const stack: ForkFrame[] = [];
     let data = initial;
     for (const edge of pathEdges) {
       const { kind, node, from, to, move, failure, exhausts = 0 } = edge;
@@ -76,27 +80,27 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
         if (from.phase === 'call') mocks.respond(name, 'never');
         addStep((state) => `the workflow times out during ${state}`);
       } else if (move === undefined) {
-        const entered = stack.pop() as Entered;
-        ({ input: data, firstResponse } = entered);
+        const frame = stack.pop() as ForkFrame;
+        ({ input: data, firstResponse } = frame);
         if (edge.sibling !== undefined) {
-          const others = sibling(entered, edge.sibling.branch, (end) => end === edge.sibling);
+          const others = followSibling(frame, edge.sibling.branch, (end) => end === edge.sibling);
           if (node.type === 'Map') mocks.needsTwoItems = true;
-          const own = steps.splice(entered.firstStep);
-          steps.push(...ofItem(node, own, 1), ...ofItem(node, others, 2));
+          const branchSteps = steps.splice(frame.firstStep);
+          steps.push(...labelItemSteps(node, branchSteps, 1), ...labelItemSteps(node, others, 2));
         }
         for (const branch of node.machines.keys())
           if (branch !== from.branch && branch !== edge.sibling?.branch)
-            sibling(
-              entered,
+            followSibling(
+              frame,
               branch,
               (end) =>
-                end.phase === 'ended' && end.parent === entered.vertex && end.failure === undefined,
+                end.phase === 'ended' && end.parent === frame.vertex && end.failure === undefined,
             );
         if (failure === undefined) addStep((state) => `${state} is complete`);
         else if (exhausts > 0)
           addStep((state) => `${state} fails in the same way on ${retries(exhausts)}`);
       } else {
-        if (from.phase === 'input') data = orUnknown(() => evaluated(edge, data));
+        if (from.phase === 'input') data = orUnknown(() => mockInputs(edge, data));
         if (from.phase === 'call' || (node.type === 'Map' && edge.fault === 'error')) {
           const error = failure?.isHeartbeat === true ? 'States.Timeout' : failure?.error;
           if (takesEffect(edge)) response = unknownFrom(mocks.respond(name, 'return'));
@@ -125,7 +129,7 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
   };
 
   /** Adds to the mocks the fields that the state reads, and the values that make a Choice take this edge. */
-  const evaluated = ({ node, move }: Edge, data: Shape): Shape => {
+  const mockInputs = ({ node, move }: Edge, data: Shape): Shape => {
     flow.payload(node, data);
     if (node.type !== 'Choice' || move?.event.type !== 'evaluated') return data;
     const { rule } = move.event;
@@ -146,7 +150,7 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
 
 const retries = (count: number): string => (count === 1 ? 'its retry' : `its ${count} retries`);
 
-const ofItem = ({ type }: Node, steps: readonly Step[], item: number): readonly Step[] =>
+const labelItemSteps = ({ type }: Node, steps: readonly Step[], item: number): readonly Step[] =>
   type === 'Map'
     ? steps.map(({ describe, name }) => ({ describe, name: `${name} of item ${item}` }))
     : steps;

@@ -39,17 +39,17 @@ export const otherError = 'another error';
  * Replaces the composition's data-dependent functions with calls of `choose`. Each task and wait then calls a service
  * that is named after its step.
  */
-export function withAnyData(whole: Composition, choose: Choose): WithAnyData {
+export function withAnyData(root: Composition, choose: Choose): WithAnyData {
   const steps = new Map<string, NamedStep>();
-  const known = describeParts(whole);
-  const nameOf = (words: string, at: string): string => {
-    const isOnly = known.filter((one) => one === words).length === 1;
-    return isOnly ? words : `${words} (${at === '' ? '1' : at})`;
+  const baseNames = describeParts(root);
+  const nameOf = (baseName: string, at: string): string => {
+    const isUnique = baseNames.filter((one) => one === baseName).length === 1;
+    return isUnique ? baseName : `${baseName} (${at === '' ? '1' : at})`;
   };
   const change = (part: Composition, at: string, errors: readonly string[]): Composition => {
     const name = nameOf(describePart(part), at);
-    const inner = (one: Composition, segment: number | '*', more: readonly string[] = errors) =>
-      change(one, at === '' ? `${segment}` : `${at}.${segment}`, more);
+    const inner = (one: Composition, segment: number | '*', caught: readonly string[] = errors) =>
+      change(one, at === '' ? `${segment}` : `${at}.${segment}`, caught);
     switch (part.kind) {
       case 'task':
       case 'wait': {
@@ -79,28 +79,28 @@ export function withAnyData(whole: Composition, choose: Choose): WithAnyData {
         return { ...part, branches: part.branches.map((one, index) => inner(one, index + 1)) };
       case 'choice': {
         const { rules, otherwise } = part;
-        const ifNot = (index: number): string =>
+        const elseLabel = (index: number): string =>
           index === rules.length - 1 ? `no rule of ${name} is true` : '';
         return {
           kind: 'choice',
           rules: rules.map((rule, index) => ({
-            when: () => choose([`rule ${index + 1} of ${name} is true`, ifNot(index)]) === 0,
+            when: () => choose([`rule ${index + 1} of ${name} is true`, elseLabel(index)]) === 0,
             part: inner(rule.part, index + 1),
           })),
           ...(otherwise && { otherwise: inner(otherwise, rules.length + 1) }),
         };
       }
       case 'loop': {
-        const atMost = Math.min(part.atMost, maxRounds);
+        const roundLimit = Math.min(part.atMost, maxRounds);
         const continues = (rounds: number): string =>
-          rounds < atMost
+          rounds < roundLimit
             ? `${name} begins a round`
             : `${name} would go on after ${part.atMost} rounds`;
         return {
           kind: 'loop',
           while: (_, rounds) => choose([`${name} ends`, continues(rounds)]) === 1,
           body: inner(part.body, '*'),
-          atMost,
+          atMost: roundLimit,
         };
       }
       case 'forEach':
@@ -114,12 +114,12 @@ export function withAnyData(whole: Composition, choose: Choose): WithAnyData {
           body: inner(part.body, 1),
         };
       case 'attempt': {
-        const more = part.catchers
+        const caught = part.catchers
           .flatMap((one) => one.errors ?? [])
-          .filter((one) => !ownErrors.includes(one));
+          .filter((one) => !internalErrors.includes(one));
         return {
           kind: 'attempt',
-          body: inner(part.body, 1, [...new Set([...errors, ...more])]),
+          body: inner(part.body, 1, [...new Set([...errors, ...caught])]),
           catchers: part.catchers.map((one, index) => ({
             ...one,
             handler: inner(one.handler, index + 2),
@@ -128,7 +128,7 @@ export function withAnyData(whole: Composition, choose: Choose): WithAnyData {
       }
     }
   };
-  return { composition: change(whole, '', []), steps };
+  return { composition: change(root, '', []), steps };
 }
 
 /** The tasks and waits of a composition, by the names that counterexamples give them. */
@@ -136,7 +136,7 @@ export const stepsOf = (composition: Composition): ReadonlyMap<string, NamedStep
   withAnyData(composition, () => 0).steps;
 
 /** Errors that the composition itself raises, not a service. */
-const ownErrors: readonly string[] = Object.values(builtInErrors);
+const internalErrors: readonly string[] = Object.values(builtInErrors);
 
 /** The base name of a step in a counterexample: its id, or else its service or kind. */
 function describePart(part: Composition): string {
@@ -164,25 +164,25 @@ const effectTasks = (part: Composition): readonly Task[] =>
 export function* everyChoice<T>(
   step: (choose: Choose) => T,
 ): Generator<{ readonly outcome: T; readonly said: readonly string[] }> {
-  const taken: number[] = [];
+  const picks: number[] = [];
   for (;;) {
     const counts: number[] = [];
-    const said: string[] = [];
+    const labels: string[] = [];
     const outcome = step((choices) => {
       const index = counts.length;
       counts.push(choices.length);
-      taken[index] ??= 0;
-      const one = taken[index] as number;
-      const words = choices[one] as string;
-      if (words !== '') said.push(words);
+      picks[index] ??= 0;
+      const one = picks[index] as number;
+      const label = choices[one] as string;
+      if (label !== '') labels.push(label);
       return one;
     });
-    yield { outcome, said };
-    taken.length = counts.length;
-    while (taken.length > 0 && (taken.at(-1) as number) + 1 === counts[taken.length - 1])
-      taken.pop();
-    const last = taken.pop();
+    yield { outcome, said: labels };
+    picks.length = counts.length;
+    while (picks.length > 0 && (picks.at(-1) as number) + 1 === counts[picks.length - 1])
+      picks.pop();
+    const last = picks.pop();
     if (last === undefined) return;
-    taken.push(last + 1);
+    picks.push(last + 1);
   }
 }

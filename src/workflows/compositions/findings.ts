@@ -15,7 +15,7 @@ import {
   type WorkflowQuestion,
 } from '../rules/finding.ts';
 import { stepsOf } from './any-data.ts';
-import { compositionModel, ownFailures, propertyNames } from './model.ts';
+import { compositionModel, internalFailures, propertyNames } from './model.ts';
 
 /**
  * Analyses a composition for defects, on every path on which services succeed, fail or time out, for any data.
@@ -34,35 +34,37 @@ export function compositionFindings(
     onProgress: true,
     signal: true,
   });
-  const { undoing: given = new Map(), maxStates = 200_000 } = options;
+  const { undoing: userPairs = new Map(), maxStates = 200_000 } = options;
   const steps = [...stepsOf(composition).keys()];
-  for (const name of [...given].flat())
+  for (const name of [...userPairs].flat())
     if (!steps.includes(name))
       throw new UserError(`there is no task "${name}"${suggestion(name, steps)}`);
-  const undoing = new Map([...namedPairs(steps), ...given]);
-  const result = check(compositionModel(composition, 'composition', undoing), {
+  const compensations = new Map([...namedPairs(steps), ...userPairs]);
+  const result = check(compositionModel(composition, 'composition', compensations), {
     maxStates,
     stopAtViolation: false,
   });
-  const findings = violations(steps, undoing).flatMap(([question, finding]): readonly Finding[] => {
-    const found = result.properties.find(({ name }) => name === question);
-    if (found?.verdict !== 'violated') return [];
-    const path = found.counterexample as Path | undefined;
-    const story = (path?.steps ?? []).map(({ label }) => label).filter((label) => label !== '');
-    return [{ ...finding, story }];
-  });
+  const findings = violations(steps, compensations).flatMap(
+    ([propertyName, finding]): readonly Finding[] => {
+      const found = result.properties.find(({ name }) => name === propertyName);
+      if (found?.verdict !== 'violated') return [];
+      const path = found.counterexample as Path | undefined;
+      const story = (path?.steps ?? []).map(({ label }) => label).filter((label) => label !== '');
+      return [{ ...finding, story }];
+    },
+  );
   return {
     findings,
-    undoing,
+    undoing: compensations,
     distinct: result.distinct,
     isComplete: result.complete,
     checked: [
       'deadlocks',
       'calls that outlast the workflow',
       'unreachable steps',
-      ...(undoing.size > 0 ? ['missing compensation'] : []),
+      ...(compensations.size > 0 ? ['missing compensation'] : []),
     ],
-    notChecked: undoing.size > 0 ? [] : ['compensation (no pair of tasks was recognised)'],
+    notChecked: compensations.size > 0 ? [] : ['compensation (no pair of tasks was recognised)'],
   };
 }
 
@@ -80,7 +82,7 @@ const errorCauses = {
 /** The finding to report for each property that is violated. */
 function violations(
   steps: readonly string[],
-  undoing: ReadonlyMap<string, string>,
+  compensations: ReadonlyMap<string, string>,
 ): readonly Violation[] {
   return [
     [
@@ -97,7 +99,7 @@ function violations(
         what: 'the workflow never completes: every path ends in a failure',
       }),
     ],
-    ...ownFailures.map(
+    ...internalFailures.map(
       (error): Violation => [
         propertyNames.catches(error),
         findingOf('uncaught-error', {
@@ -111,7 +113,7 @@ function violations(
         propertyNames.undoes(step),
         findingOf('missing-compensation', {
           states: [step],
-          what: `the workflow fails, and ${step} stays done, or may be done: ${undoing.get(step)} would undo it`,
+          what: `the workflow fails, and ${step} stays done, or may be done: ${compensations.get(step)} would undo it`,
         }),
       ],
       [

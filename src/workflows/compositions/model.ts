@@ -20,7 +20,7 @@ import type { Outcome } from '../../patterns/composition/flow.ts';
 import { errorName } from '../../patterns/composition/flow-messages.ts';
 import { builtInErrors, type Composition } from '../../patterns/composition/plan.ts';
 import type { ServiceMessage } from '../../patterns/services/messages.ts';
-import type { Undoing } from '../checks/compensation-pairs.ts';
+import type { CompensationMap } from '../checks/compensation-pairs.ts';
 import { type Choose, everyChoice, type NamedStep, otherError, withAnyData } from './any-data.ts';
 
 /** A machine that is running: the flow itself, or an item of a forEach. */
@@ -49,7 +49,7 @@ export interface FlowState {
 }
 
 /** How a call can end. */
-interface Ending {
+interface CallOutcome {
   readonly words: string;
   readonly error?: string;
 }
@@ -57,7 +57,7 @@ interface Ending {
 const timeoutError = 'timeout';
 
 /** The errors that a composition raises itself, in addition to those of its branches. */
-export const ownFailures = [builtInErrors.noChoice, builtInErrors.tooManyRounds] as const;
+export const internalFailures = [builtInErrors.noChoice, builtInErrors.tooManyRounds] as const;
 
 /** The names of the model's properties. */
 export const propertyNames = {
@@ -72,13 +72,17 @@ export const propertyNames = {
 const isHalfDone = ({ end, done }: FlowState, step: string): boolean =>
   end.startsWith('failed') && done.includes(step);
 
-/** Builds the transition system of a composition. `undoing` maps steps to their compensations. */
-export function compositionModel(composition: Composition, id: string, undoing: Undoing) {
+/** Builds the transition system of a composition. `compensations` maps steps to their compensations. */
+export function compositionModel(
+  composition: Composition,
+  id: string,
+  compensations: CompensationMap,
+) {
   let choose: Choose = () => 0;
   const { composition: plan, steps } = withAnyData(composition, (choices) => choose(choices));
   const node = nodeOf(plan, id);
-  const undoneBy = (undo: string): readonly string[] =>
-    [...undoing].flatMap(([step, one]) => (one === undo ? [step] : []));
+  const compensatedBy = (undo: string): readonly string[] =>
+    [...compensations].flatMap(([step, one]) => (one === undo ? [step] : []));
 
   /** The effects of a successful step. For an atomic step, those of all its parts. */
   const effectsOf = (step: string): readonly string[] => {
@@ -104,7 +108,7 @@ export function compositionModel(composition: Composition, id: string, undoing: 
       else if (!calls.every(isOther)) {
         calls = calls.filter(isOther);
         left = withName(left, step);
-        if (undoing.has(step)) done = withName(done, step);
+        if (compensations.has(step)) done = withName(done, step);
       }
     }
     const [flow] = next.running;
@@ -128,47 +132,47 @@ export function compositionModel(composition: Composition, id: string, undoing: 
     return { ...before, live: [], calls, done, left, end };
   };
 
-  const everyWay = function* (
-    words: string,
+  const successors = function* (
+    action: string,
     before: FlowState,
     trigger: Trigger,
   ): Generator<Successor<FlowState>> {
-    const outcomes = everyChoice((given) => {
-      choose = given;
+    const outcomes = everyChoice((chooser) => {
+      choose = chooser;
       return after(before, trigger);
     });
     for (const { outcome, said } of outcomes)
-      yield { label: [words, ...said].filter((one) => one !== '').join('; '), state: outcome };
+      yield { label: [action, ...said].filter((one) => one !== '').join('; '), state: outcome };
   };
 
-  const nothing: FlowState = { live: [], calls: [], end: 'running', done: [], left: [] };
+  const emptyState: FlowState = { live: [], calls: [], end: 'running', done: [], left: [] };
   return defineTransitionSystem({
     name: id,
-    initial: (): FlowState[] => [nothing],
+    initial: (): FlowState[] => [emptyState],
     *next(state: FlowState): Generator<Successor<FlowState>> {
       if (state.end !== 'running') return;
       if (state.live.length === 0) {
-        yield* everyWay('', state, { kind: 'start' });
+        yield* successors('', state, { kind: 'start' });
         return;
       }
       for (const call of state.calls) {
         const { step, key, by } = call;
         const calls = state.calls.filter((one) => one !== call);
-        for (const { words, error } of endingsOf(steps.get(step) as NamedStep)) {
-          const answer =
+        for (const { words, error } of callOutcomes(steps.get(step) as NamedStep)) {
+          const response =
             error === undefined ? { type: 'reply', output: null } : { type: 'failed', error };
-          const own = effectsOf(step);
+          const stepEffects = effectsOf(step);
           const isAtomic = steps.get(step)?.kind === 'atomic';
           const mayBeDone = error === undefined || (error === timeoutError && !isAtomic);
-          const others = error === undefined ? own.flatMap(undoneBy) : [];
+          const others = error === undefined ? stepEffects.flatMap(compensatedBy) : [];
           const isKept = (one: string): boolean => !others.includes(one);
           const kept = state.done.filter(isKept);
           const done = mayBeDone
-            ? own.filter((one) => undoing.has(one)).reduce(withName, kept)
+            ? stepEffects.filter((one) => compensations.has(one)).reduce(withName, kept)
             : kept;
           const left = state.left.filter(isKept);
-          const event = { ...answer, key, from: step };
-          yield* everyWay(
+          const event = { ...response, key, from: step };
+          yield* successors(
             `${step} ${words}`,
             { ...state, calls, done, left },
             { kind: 'event', process: by, event },
@@ -179,27 +183,27 @@ export function compositionModel(composition: Composition, id: string, undoing: 
     properties: ({ invariant, alwaysPossible, reachable }) => [
       alwaysPossible(propertyNames.ends, ({ end }) => end !== 'running'),
       reachable(propertyNames.completes, ({ end }) => end === 'completed'),
-      ...ownFailures.map((error) =>
+      ...internalFailures.map((error) =>
         invariant(propertyNames.catches(error), ({ end }) => end !== `failed: ${error}`),
       ),
       ...[...steps].flatMap(([step, { kind, within: called = step }]) => {
         // A cancelled call counts as reached too, since a call can be made and cancelled in the same step.
-        const isAsked = reachable(
+        const reachedProperty = reachable(
           propertyNames.isReached(step),
           ({ calls, left }) => left.includes(called) || calls.some((call) => call.step === called),
         );
-        const isUndoing = [...undoing.values()].includes(step);
-        const isLeft = ({ end, left, calls }: FlowState): boolean =>
-          (end === 'completed' || (end !== 'running' && !undoing.has(step))) &&
+        const isCompensation = [...compensations.values()].includes(step);
+        const isAbandoned = ({ end, left, calls }: FlowState): boolean =>
+          (end === 'completed' || (end !== 'running' && !compensations.has(step))) &&
           (left.includes(step) || calls.some((call) => call.step === step));
         return [
-          isAsked,
-          ...(undoing.has(step)
+          reachedProperty,
+          ...(compensations.has(step)
             ? [invariant(propertyNames.undoes(step), (state) => !isHalfDone(state, step))]
             : []),
           // Compensations are exempt: they may still be in progress when the workflow ends.
-          ...(kind === 'task' && !isUndoing
-            ? [invariant(propertyNames.leavesNothing(step), (state) => !isLeft(state))]
+          ...(kind === 'task' && !isCompensation
+            ? [invariant(propertyNames.leavesNothing(step), (state) => !isAbandoned(state))]
             : []),
         ];
       }),
@@ -213,7 +217,7 @@ const withName = (names: readonly string[], name: string): readonly string[] =>
   names.includes(name) ? names : [...names, name].sort();
 
 /** The possible outcomes of a step. One generic error represents all errors that no `attempt` catches by name. */
-function endingsOf({ kind, errors }: NamedStep): readonly Ending[] {
+function callOutcomes({ kind, errors }: NamedStep): readonly CallOutcome[] {
   if (kind === 'wait') return [{ words: 'is over' }];
   return [
     { words: 'succeeds' },
@@ -243,8 +247,8 @@ function nodeOf(plan: Composition, id: string): NodeDefinition {
     processes: [define('flow', flow, { key: 'k', data: null })],
     families: new Map(Object.entries(families).map(([name, part]) => [name, define(name, part)])),
     locate: (to) => {
-      const isOwn = Object.keys(families).some((name) => to.startsWith(`${name}/`));
-      return isOwn ? { node: 0, address: `node/${to}` } : { node: 1, address: to };
+      const isLocal = Object.keys(families).some((name) => to.startsWith(`${name}/`));
+      return isLocal ? { node: 0, address: `node/${to}` } : { node: 1, address: to };
     },
   };
 }
@@ -256,7 +260,7 @@ interface Action {
 
 /** The step function of a machine. It skips the purity check, because the steps depend on `choose`. */
 function stepperOf(machine: AnyStateMachine): Stepper {
-  const taken = ([snapshot, actions]: readonly [
+  const toLocalStep = ([snapshot, actions]: readonly [
     AnyMachineSnapshot,
     readonly Action[],
   ]): LocalStep => {
@@ -265,16 +269,16 @@ function stepperOf(machine: AnyStateMachine): Stepper {
     );
     return { state: { snapshot, timers: [] }, effects, armed: [], cancelled: [] };
   };
-  const never = (): never => {
+  const unsupported = (): never => {
     throw new Error('invariant broken: a flow without data has no timers');
   };
   return {
     machine,
-    start: (input) => taken(initialTransition(machine, input as never)),
-    step: ({ snapshot }, event) => taken(transition(machine, snapshot, event)),
-    fire: never,
-    handles: never,
-    takes: never,
+    start: (input) => toLocalStep(initialTransition(machine, input as never)),
+    step: ({ snapshot }, event) => toLocalStep(transition(machine, snapshot, event)),
+    fire: unsupported,
+    handles: unsupported,
+    takes: unsupported,
   };
 }
 

@@ -1,6 +1,6 @@
 /** The rules of Choice states in JSONPath mode. */
 import { isObject, type Json, type JsonObject, runtimeError } from './json.ts';
-import { maybeAt, type PathData, valueAt } from './paths.ts';
+import { findValueAt, type PathData, valueAt } from './paths.ts';
 
 type Test = (a: Json, b: Json) => boolean;
 
@@ -31,7 +31,7 @@ export function instantOf(value: Json | undefined, isLoose = false): number | un
   const [, year, month, day, hour, minute, second = '0'] = pattern.exec(value) ?? [];
   if (year === undefined) return undefined;
   const days = new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
-  const isReal =
+  const isValidDate =
     Number(month) >= 1 &&
     Number(month) <= 12 &&
     Number(day) >= 1 &&
@@ -39,7 +39,7 @@ export function instantOf(value: Json | undefined, isLoose = false): number | un
     Number(hour) < 24 &&
     Number(minute) < 60 &&
     Number(second) < 60;
-  return isReal ? Date.parse(value.toUpperCase()) : undefined;
+  return isValidDate ? Date.parse(value.toUpperCase()) : undefined;
 }
 
 const choiceTests: Record<string, Test> = {
@@ -67,7 +67,7 @@ function matchesPattern(text: string, pattern: string): boolean {
   const parts = pattern
     .replace(
       /\\([*\\])|\*/g,
-      (whole, escaped?: string) => escaped ?? (whole === '*' ? '\0' : whole),
+      (match, escaped?: string) => escaped ?? (match === '*' ? '\0' : match),
     )
     .split('\0');
   const [first = '', ...others] = parts;
@@ -89,7 +89,7 @@ export function ruleHolds(rule: JsonObject, from: PathData): boolean {
   if (Array.isArray(rule.Or)) return rule.Or.some((one) => ruleHolds(one as JsonObject, from));
   if (isObject(rule.Not)) return !ruleHolds(rule.Not, from);
   const path = String(rule.Variable);
-  if ('IsPresent' in rule) return (maybeAt(path, from) !== undefined) === rule.IsPresent;
+  if ('IsPresent' in rule) return (findValueAt(path, from) !== undefined) === rule.IsPresent;
   for (const [name, operand] of Object.entries(rule)) {
     const test = choiceTests[name] ?? choiceTests[name.replace(/Path$/, '')];
     if (test === undefined) continue;

@@ -13,7 +13,7 @@ const timeText = jsonata('$fromMillis($at, $picture, $zone)');
 function undefinedIfMissing(
   name: string,
   types: readonly string[],
-  work: (...args: never[]) => unknown,
+  implementation: (...args: never[]) => unknown,
 ) {
   return (...args: readonly unknown[]): unknown => {
     if (args.length > types.length)
@@ -26,14 +26,14 @@ function undefinedIfMissing(
           `Argument ${index + 1} of function "${name}" must be a ${type}, not ${found}`,
         );
     }
-    return work(...(args as never[]));
+    return implementation(...(args as never[]));
   };
 }
 
 /** Numbers are truncated to integers. */
 const toInteger = (value: number): number => Math.trunc(value);
 
-export function queryFunctions(chance: RandomSource): Readonly<Record<string, unknown>> {
+export function queryFunctions(randomSource: RandomSource): Readonly<Record<string, unknown>> {
   return {
     partition: undefinedIfMissing(
       'partition',
@@ -47,10 +47,15 @@ export function queryFunctions(chance: RandomSource): Readonly<Record<string, un
     range: undefinedIfMissing(
       'range',
       ['number', 'number', 'number'],
-      (first?: number, last?: number, by?: number) => {
-        if (first === undefined || last === undefined || by === undefined || toInteger(by) === 0)
+      (first?: number, last?: number, step?: number) => {
+        if (
+          first === undefined ||
+          last === undefined ||
+          step === undefined ||
+          toInteger(step) === 0
+        )
           return undefined;
-        const values = rangeOf(toInteger(first), toInteger(last), toInteger(by));
+        const values = rangeOf(toInteger(first), toInteger(last), toInteger(step));
         // A singleton sequence is its element, and an empty one is undefined.
         return values.length > 1 ? values : values[0];
       },
@@ -58,20 +63,20 @@ export function queryFunctions(chance: RandomSource): Readonly<Record<string, un
     hash: undefinedIfMissing('hash', ['string', 'string'], (text?: string, algorithm?: string) =>
       text === undefined || algorithm === undefined ? undefined : hashOf(text, algorithm),
     ),
-    random: undefinedIfMissing('random', ['number'], (seed?: number) => chance.random(seed)),
-    uuid: undefinedIfMissing('uuid', [], () => chance.uuid()),
+    random: undefinedIfMissing('random', ['number'], (seed?: number) => randomSource.random(seed)),
+    uuid: undefinedIfMissing('uuid', [], () => randomSource.uuid()),
     parse: undefinedIfMissing('parse', ['string'], (text?: string) =>
       text === undefined ? undefined : (JSON.parse(text) as Json),
     ),
-    shuffle: (values: readonly Json[]) => shuffled(values, chance),
-    millis: () => chance.nowMs(),
+    shuffle: (values: readonly Json[]) => shuffle(values, randomSource),
+    millis: () => randomSource.nowMs(),
     now: (picture?: string, zone?: string) =>
-      timeText.evaluate(undefined, { at: chance.nowMs(), picture, zone }) as unknown,
+      timeText.evaluate(undefined, { at: randomSource.nowMs(), picture, zone }) as unknown,
     eval: undefined,
   };
 }
 
-function shuffled(values: readonly Json[], { random }: RandomSource): readonly Json[] {
+function shuffle(values: readonly Json[], { random }: RandomSource): readonly Json[] {
   const left = [...values];
   return values.map(() => left.splice(Math.floor(random() * left.length), 1)[0] as Json);
 }

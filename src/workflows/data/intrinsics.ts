@@ -15,15 +15,15 @@ export interface RandomSource {
 }
 
 /** Throws States.Runtime, as Step Functions does. It ends the execution, and no Catcher can catch it. */
-const reject = (why: string): never => {
-  throw runtimeError(`There was an error while evaluating an intrinsic function: ${why}`);
+const reject = (reason: string): never => {
+  throw runtimeError(`There was an error while evaluating an intrinsic function: ${reason}`);
 };
 
 export const isIntrinsic = (text: string): boolean => /^\s*States\.\w+\s*\(/.test(text);
 
 /** Evaluates an intrinsic function call, whose arguments are paths, literals and nested calls. */
-export function intrinsicValue(text: string, from: PathData, chance: RandomSource): Json {
-  const reader = new CallReader(text, from, chance);
+export function intrinsicValue(text: string, from: PathData, randomSource: RandomSource): Json {
+  const reader = new CallReader(text, from, randomSource);
   const value = reader.argument();
   reader.end();
   return value;
@@ -32,18 +32,18 @@ export function intrinsicValue(text: string, from: PathData, chance: RandomSourc
 class CallReader {
   readonly #text: string;
   readonly #from: PathData;
-  readonly #chance: RandomSource;
+  readonly #randomSource: RandomSource;
   #at = 0;
 
-  constructor(text: string, from: PathData, chance: RandomSource) {
+  constructor(text: string, from: PathData, randomSource: RandomSource) {
     this.#text = text;
     this.#from = from;
-    this.#chance = chance;
+    this.#randomSource = randomSource;
   }
 
   argument(): Json {
     this.#skip(/\s*/y);
-    const quoted = this.#quoted();
+    const quoted = this.#readQuoted();
     if (quoted !== undefined) return unescapeLiteral(quoted);
     const name = this.#skip(/States\.(\w+)\s*\(/y)?.[1];
     if (name !== undefined) return this.#call(name);
@@ -66,14 +66,14 @@ class CallReader {
     if (this.#at < this.#text.length) reject(`${this.#text} has trailing characters`);
   }
 
-  #quoted(): string | undefined {
+  #readQuoted(): string | undefined {
     return this.#skip(/'((?:[^'\\]|\\[\s\S])*)'/y)?.[1];
   }
 
   /** The first argument of Format, split at each `{}`. In a literal, braces can be escaped. */
   #format(): readonly string[] {
     this.#skip(/\s*/y);
-    const literal = this.#quoted();
+    const literal = this.#readQuoted();
     if (literal === undefined) return requireString(this.argument()).split('{}');
     const parts = literal.replace(/\\[\s\S]|\{\}/g, (one) => (one === '{}' ? '\0' : one));
     return parts.split('\0').map(unescapeLiteral);
@@ -81,17 +81,18 @@ class CallReader {
 
   #call(name: string): Json {
     if (name === 'Format') return formatString(this.#format(), this.#arguments(true));
-    const work = intrinsicFunctions[name] ?? reject(`there is no function States.${name}`);
-    return work(this.#arguments(false), this.#chance);
+    const implementation =
+      intrinsicFunctions[name] ?? reject(`there is no function States.${name}`);
+    return implementation(this.#arguments(false), this.#randomSource);
   }
 
-  /** Parses the arguments up to the closing parenthesis. With `isAfter`, an argument has already been read. */
-  #arguments(isAfter: boolean): readonly Json[] {
+  /** Parses the arguments up to the closing parenthesis. With `hasFirstArgument`, an argument has already been read. */
+  #arguments(hasFirstArgument: boolean): readonly Json[] {
     const args: Json[] = [];
     for (;;) {
       this.#skip(/\s*/y);
       if (this.#skip(/\)/y) !== undefined) return args;
-      if ((isAfter || args.length > 0) && this.#skip(/,/y) === undefined)
+      if ((hasFirstArgument || args.length > 0) && this.#skip(/,/y) === undefined)
         reject(`a bracket of ${this.#text} is not closed`);
       args.push(this.argument());
     }
@@ -150,11 +151,11 @@ export function partitionArray(
   return parts;
 }
 
-export function rangeOf(first: number, last: number, by: number): readonly number[] {
-  if (by === 0) return reject('the step of a range cannot be 0');
-  const count = Math.floor((last - first) / by) + 1;
+export function rangeOf(first: number, last: number, step: number): readonly number[] {
+  if (step === 0) return reject('the step of a range cannot be 0');
+  const count = Math.floor((last - first) / step) + 1;
   if (count > 1000) return reject(`a range has at most 1,000 elements, not ${count}`);
-  return Array.from({ length: Math.max(0, count) }, (_, index) => first + index * by);
+  return Array.from({ length: Math.max(0, count) }, (_, index) => first + index * step);
 }
 
 /** Halves are rounded upwards: 1.5 to 2, -1.5 to -1. */
@@ -166,7 +167,7 @@ export const intrinsicNames = (): readonly string[] => [
 ];
 
 const intrinsicFunctions: Readonly<
-  Record<string, ((args: readonly Json[], chance: RandomSource) => Json) | undefined>
+  Record<string, ((args: readonly Json[], randomSource: RandomSource) => Json) | undefined>
 > = {
   StringToJson: ([value]) => {
     if (requireString(value).trim() === '') return null;
@@ -179,10 +180,10 @@ const intrinsicFunctions: Readonly<
   JsonToString: ([value]) => JSON.stringify(value ?? null),
   Array: (values) => values,
   ArrayPartition: ([values, size]) => partitionArray(requireArray(values), roundHalfUp(size)),
-  ArrayContains: ([values, wanted]) =>
-    requireArray(values).some((one) => isEqual(one, wanted as Json)),
-  ArrayRange: ([first, last, by]) =>
-    rangeOf(roundHalfUp(first), roundHalfUp(last), roundHalfUp(by)),
+  ArrayContains: ([values, needle]) =>
+    requireArray(values).some((one) => isEqual(one, needle as Json)),
+  ArrayRange: ([first, last, step]) =>
+    rangeOf(roundHalfUp(first), roundHalfUp(last), roundHalfUp(step)),
   // An index past the end gives null.
   ArrayGetItem: ([values, index]) =>
     requireNumber(index) < 0

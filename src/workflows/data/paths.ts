@@ -25,7 +25,7 @@ const stepPattern =
 
 /** The value at the path; an array of all matches where the path can match several. */
 export function valueAt(path: string, from: PathData): Json {
-  const found = maybeAt(path, from);
+  const found = findValueAt(path, from);
   if (found === undefined)
     throw runtimeError(
       `The JSONPath '${path}' could not be found in the input '${abbreviate(from.data)}'`,
@@ -34,7 +34,7 @@ export function valueAt(path: string, from: PathData): Json {
 }
 
 /** The value at the path, or undefined if nothing matches. */
-export function maybeAt(path: string, { data, context, variable }: PathData): Json | undefined {
+export function findValueAt(path: string, { data, context, variable }: PathData): Json | undefined {
   const { root, steps, rest } = parseCached(path);
   const start = root === 'data' ? data : root === 'context' ? context : variable(root.variable);
   if (start === undefined) throw runtimeError(`The variable of the path '${path}' is not defined`);
@@ -86,13 +86,13 @@ function parse(path: string): ParsedPath {
   while (left !== '') {
     const match = stepPattern.exec(left);
     if (match === null) return { root, steps: undefined, rest: `$${toRfc9535(rest)}` };
-    const [whole, bare, single, double, index] = match;
+    const [matched, bare, single, double, index] = match;
     // In a single-quoted name, Step Functions keeps the backslash of an escaped double quote.
     const name = (bare ?? single ?? double)?.replace(/\\(.)/g, (escaped, letter: string) =>
       single !== undefined && letter === '"' ? escaped : letter,
     );
     steps.push(name ?? Number(index));
-    left = left.slice(whole.length);
+    left = left.slice(matched.length);
   }
   return { root, steps, rest: '' };
 }

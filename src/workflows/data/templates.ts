@@ -7,21 +7,22 @@ import { isObject, type Json, type JsonObject, runtimeError, StateError } from '
 import { isPath, type PathData, valueAt } from './paths.ts';
 
 /** Evaluates a path or an intrinsic function call. */
-export function pathValue(text: string, from: PathData, chance: RandomSource): Json {
-  if (isIntrinsic(text)) return intrinsicValue(text, from, chance);
+export function pathValue(text: string, from: PathData, randomSource: RandomSource): Json {
+  if (isIntrinsic(text)) return intrinsicValue(text, from, randomSource);
   if (!isPath(text)) throw runtimeError(`'${text}' is neither a path nor an intrinsic function`);
   return valueAt(text, from);
 }
 
 /** A JSONPath template: the value of a key that ends in `.$` is a path or an intrinsic call. */
-export function pathTemplate(template: Json, from: PathData, chance: RandomSource): Json {
+export function pathTemplate(template: Json, from: PathData, randomSource: RandomSource): Json {
   if (Array.isArray(template))
-    return template.map((one) => pathTemplate(one as Json, from, chance));
+    return template.map((one) => pathTemplate(one as Json, from, randomSource));
   if (!isObject(template)) return template;
   const result: Record<string, Json> = {};
   for (const [name, value] of Object.entries(template))
-    if (name.endsWith('.$')) result[name.slice(0, -2)] = pathValue(String(value), from, chance);
-    else result[name] = pathTemplate(value, from, chance);
+    if (name.endsWith('.$'))
+      result[name.slice(0, -2)] = pathValue(String(value), from, randomSource);
+    else result[name] = pathTemplate(value, from, randomSource);
   return result;
 }
 
@@ -35,31 +36,36 @@ export interface QueryData {
 export function queryTemplate(
   template: Json,
   from: QueryData,
-  chance: RandomSource,
+  randomSource: RandomSource,
   location: string,
 ): Json {
   if (Array.isArray(template))
     return template.map((one, index) =>
-      queryTemplate(one as Json, from, chance, `${location}[${index}]`),
+      queryTemplate(one as Json, from, randomSource, `${location}[${index}]`),
     );
   if (isObject(template))
     return Object.fromEntries(
       Object.entries(template).map(([name, value]) => [
         name,
-        queryTemplate(value, from, chance, `${location}/${name}`),
+        queryTemplate(value, from, randomSource, `${location}/${name}`),
       ]),
     );
-  return isExpression(template) ? queryValue(template, from, chance, location) : template;
+  return isExpression(template) ? queryValue(template, from, randomSource, location) : template;
 }
 
 const maxSteps = 500_000;
 const expressionCache = new Map<string, jsonata.Expression>();
 
-function queryValue(text: string, from: QueryData, chance: RandomSource, location: string): Json {
+function queryValue(
+  text: string,
+  from: QueryData,
+  randomSource: RandomSource,
+  location: string,
+): Json {
   const source = sourceOf(text);
-  const reject = (why: string): never => {
-    const place = `The JSONata expression '${source}' specified for the field '${location}'`;
-    throw new StateError('query', 'States.QueryEvaluationError', `${place} ${why}`, location);
+  const reject = (reason: string): never => {
+    const subject = `The JSONata expression '${source}' specified for the field '${location}'`;
+    throw new StateError('query', 'States.QueryEvaluationError', `${subject} ${reason}`, location);
   };
   let value: unknown;
   try {
@@ -76,7 +82,7 @@ function queryValue(text: string, from: QueryData, chance: RandomSource, locatio
       },
       ...from.variables,
       states: from.states,
-      ...queryFunctions(chance),
+      ...queryFunctions(randomSource),
     });
   } catch (error) {
     return reject(`failed: ${(error as { readonly message?: string }).message ?? 'no reason'}`);

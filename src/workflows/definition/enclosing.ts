@@ -20,9 +20,15 @@ export interface EnclosedDefinition {
 
 /** The named state machines that are embedded in a template or an AWS CLI output; undefined for any other file. */
 export function enclosedDefinitions(value: JsonObject): readonly EnclosedDefinition[] | undefined {
-  const { Resources: resources, stepFunctions, stateMachineArn, name: called, definition } = value;
+  const {
+    Resources: resources,
+    stepFunctions,
+    stateMachineArn,
+    name: machineName,
+    definition,
+  } = value;
   if (stateMachineArn !== undefined && typeof definition === 'string')
-    return [{ name: String(called), definition }];
+    return [{ name: String(machineName), definition }];
   if (isObject(resources))
     return Object.entries(resources).flatMap(([name, one]): readonly EnclosedDefinition[] => {
       if (!isObject(one) || !isObject(one.Properties) || !isStateMachine(one.Type)) return [];
@@ -44,8 +50,8 @@ export function enclosedDefinitions(value: JsonObject): readonly EnclosedDefinit
         return [{ name, definition, references }];
       }
       const elsewhere = withPlaceholders(file ?? bucket ?? null);
-      const place = typeof elsewhere === 'string' ? elsewhere : JSON.stringify(elsewhere);
-      return [{ name, elsewhere: place }];
+      const location = typeof elsewhere === 'string' ? elsewhere : JSON.stringify(elsewhere);
+      return [{ name, elsewhere: location }];
     });
   if (!isObject(stepFunctions)) return terraformDefinitions(value);
   const machines = stepFunctions.stateMachines;
@@ -63,14 +69,16 @@ const isStateMachine = (type: Json | undefined): boolean =>
 function withPlaceholders(value: Json): Json {
   if (Array.isArray(value)) return value.map((one) => withPlaceholders(one as Json));
   if (!isObject(value)) return value;
-  const [[name = '', given = null] = [], ...others] = Object.entries(value);
+  const [[name = '', argument = null] = [], ...others] = Object.entries(value);
   if (others.length === 0) {
-    if (name === 'Ref') return `\${${String(given)}}`;
+    if (name === 'Ref') return `\${${String(argument)}}`;
     if (name === 'Fn::GetAtt')
-      return `\${${Array.isArray(given) ? given.map(String).join('.') : String(given)}}`;
-    if (name === 'Fn::Sub') return String(Array.isArray(given) ? given[0] : given);
-    if (name === 'Fn::Join' && Array.isArray(given) && Array.isArray(given[1]))
-      return given[1].map((one) => String(withPlaceholders(one as Json))).join(String(given[0]));
+      return `\${${Array.isArray(argument) ? argument.map(String).join('.') : String(argument)}}`;
+    if (name === 'Fn::Sub') return String(Array.isArray(argument) ? argument[0] : argument);
+    if (name === 'Fn::Join' && Array.isArray(argument) && Array.isArray(argument[1]))
+      return argument[1]
+        .map((one) => String(withPlaceholders(one as Json)))
+        .join(String(argument[0]));
     if (name.startsWith('Fn::')) return `\${${name}}`;
   }
   return Object.fromEntries(
@@ -79,7 +87,7 @@ function withPlaceholders(value: Json): Json {
 }
 
 /** Expands CloudFormation's short YAML tags: `!Sub text` becomes `Fn::Sub: text`. */
-export function spellOutFunctions(document: Document): void {
+export function expandShortTags(document: Document): void {
   visit(document, {
     Node(_, node: Node) {
       const tag = (node as { tag?: string }).tag;

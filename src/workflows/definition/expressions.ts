@@ -8,10 +8,10 @@ import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import { isPath, stepsOf } from '../data/paths.ts';
 import type { StateDefinition } from './types.ts';
 
-type Reject = (place: string, why: string) => never;
+type Reject = (location: string, reason: string) => never;
 
 /** Whether a string contains a `${...}` placeholder, and so cannot be validated before substitution. */
-const isFilledLater = (text: string): boolean => text.includes('${');
+const hasPlaceholder = (text: string): boolean => text.includes('${');
 
 /** Fields that hold no expressions: comments, state names and nested machines. */
 const skippedFields = [
@@ -31,7 +31,7 @@ const pathFields = ['InputPath', 'OutputPath', 'ResultPath', 'ItemsPath', 'Varia
 /** Validates the paths and expressions of a state. `isQuery` is true if the state uses JSONata. */
 export function checkExpressions(
   state: StateDefinition,
-  place: string,
+  location: string,
   isQuery: boolean,
   reject: Reject,
 ): void {
@@ -43,66 +43,67 @@ export function checkExpressions(
     if (isQuery && isExpression(value)) return checkQuery(value, at, reject);
     if (!isObject(value)) return;
     for (const [name, one] of Object.entries(value)) {
-      const where = `${at}.${name}`;
+      const fieldLocation = `${at}.${name}`;
       if (!isTemplate && (skippedFields.includes(name) || machineFields.includes(name))) continue;
-      if (!isQuery && isTemplate && name.endsWith('.$')) checkTemplate(one, where, reject);
-      else if (!isQuery && !isTemplate && pathFields.includes(name)) checkPath(one, where, reject);
-      else visit(one, where, isTemplate || templateFields.includes(name));
+      if (!isQuery && isTemplate && name.endsWith('.$')) checkTemplate(one, fieldLocation, reject);
+      else if (!isQuery && !isTemplate && pathFields.includes(name))
+        checkPath(one, fieldLocation, reject);
+      else visit(one, fieldLocation, isTemplate || templateFields.includes(name));
     }
   };
-  visit(state, place, false);
-  if (state.Type === 'Wait') checkWait(state, place, reject);
+  visit(state, location, false);
+  if (state.Type === 'Wait') checkWait(state, location, reject);
 }
 
-function checkQuery(text: string, place: string, reject: Reject): void {
-  if (isFilledLater(text)) return;
+function checkQuery(text: string, location: string, reject: Reject): void {
+  if (hasPlaceholder(text)) return;
   try {
     jsonata(text.slice(2, -2));
   } catch (error) {
-    reject(place, `it is not JSONata: ${(error as { readonly message?: string }).message}`);
+    reject(location, `it is not JSONata: ${(error as { readonly message?: string }).message}`);
   }
 }
 
-function checkTemplate(value: Json, place: string, reject: Reject): void {
-  if (typeof value === 'string' && isFilledLater(value)) return;
+function checkTemplate(value: Json, location: string, reject: Reject): void {
+  if (typeof value === 'string' && hasPlaceholder(value)) return;
   if (typeof value === 'string' && isIntrinsic(value)) {
     const names = intrinsicNames();
-    const called = [...value.replace(/'(?:[^'\\]|\\.)*'/g, '').matchAll(/States\.(\w+)/g)];
-    for (const [, name = ''] of called)
+    const calledNames = [...value.replace(/'(?:[^'\\]|\\.)*'/g, '').matchAll(/States\.(\w+)/g)];
+    for (const [, name = ''] of calledNames)
       if (!names.includes(name))
-        reject(place, `there is no function States.${name}${suggestion(name, names)}`);
+        reject(location, `there is no function States.${name}${suggestion(name, names)}`);
     return;
   }
   if (typeof value !== 'string' || !isPath(value.trim()))
     reject(
-      place,
+      location,
       `it is ${JSON.stringify(value)}; a name that ends in .$ needs a path such as $.order, or a call such as States.UUID()`,
     );
 }
 
-function checkPath(value: Json, place: string, reject: Reject): void {
-  if (value === null || (typeof value === 'string' && isFilledLater(value))) return;
+function checkPath(value: Json, location: string, reject: Reject): void {
+  if (value === null || (typeof value === 'string' && hasPlaceholder(value))) return;
   if (typeof value === 'string' && isPath(value)) {
-    if (place.endsWith('.ResultPath') && stepsOf(value) === undefined)
+    if (location.endsWith('.ResultPath') && stepsOf(value) === undefined)
       reject(
-        place,
+        location,
         `it is ${JSON.stringify(value)}; it must name one place in the input, such as $.order`,
       );
     return;
   }
-  reject(place, `it is ${JSON.stringify(value)}; a path begins with $`);
+  reject(location, `it is ${JSON.stringify(value)}; a path begins with $`);
 }
 
-function checkWait(state: JsonObject, place: string, reject: Reject): void {
+function checkWait(state: JsonObject, location: string, reject: Reject): void {
   const fields = ['Seconds', 'SecondsPath', 'Timestamp', 'TimestampPath'];
-  const given = fields.filter((name) => state[name] !== undefined);
-  if (given.length !== 1)
+  const present = fields.filter((name) => state[name] !== undefined);
+  if (present.length !== 1)
     reject(
-      place,
-      `a Wait needs one of ${fields.join(', ')}, and has ${given.length === 0 ? 'none' : given.join(' and ')}`,
+      location,
+      `a Wait needs one of ${fields.join(', ')}, and has ${present.length === 0 ? 'none' : present.join(' and ')}`,
     );
   const { Timestamp: time } = state;
-  if (typeof time !== 'string' || isExpression(time) || isFilledLater(time)) return;
+  if (typeof time !== 'string' || isExpression(time) || hasPlaceholder(time)) return;
   if (instantOf(time) === undefined)
-    reject(`${place}.Timestamp`, `"${time}" is not a time such as 2026-01-01T00:00:00Z`);
+    reject(`${location}.Timestamp`, `"${time}" is not a time such as 2026-01-01T00:00:00Z`);
 }

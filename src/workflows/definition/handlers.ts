@@ -2,7 +2,7 @@
 import { suggestion } from '../../model/data/errors.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 
-type Reject = (place: string, why: string) => never;
+type Reject = (location: string, reason: string) => never;
 
 const handlerFields = {
   Retry: [
@@ -21,22 +21,23 @@ const handlerFields = {
 export function objectList(
   holder: JsonObject,
   field: string,
-  place: string,
+  location: string,
   reject: Reject,
 ): readonly JsonObject[] {
   const value = holder[field];
   if (value === undefined) return [];
-  if (!Array.isArray(value)) return reject(`${place}.${field}`, 'it must be a list, in [ ]');
-  const wrong = value.findIndex((one: Json) => !isObject(one));
-  if (wrong >= 0) return reject(`${place}.${field}[${wrong}]`, 'it is not an object');
+  if (!Array.isArray(value)) return reject(`${location}.${field}`, 'it must be a list, in [ ]');
+  const invalidIndex = value.findIndex((one: Json) => !isObject(one));
+  if (invalidIndex >= 0)
+    return reject(`${location}.${field}[${invalidIndex}]`, 'it is not an object');
   return value as readonly JsonObject[];
 }
 
-export function checkHandlers(state: JsonObject, place: string, reject: Reject): void {
+export function checkHandlers(state: JsonObject, location: string, reject: Reject): void {
   for (const field of ['Retry', 'Catch'] as const) {
-    const handlers = objectList(state, field, place, reject);
+    const handlers = objectList(state, field, location, reject);
     for (const [index, one] of handlers.entries()) {
-      const at = `${place}.${field}[${index}]`;
+      const at = `${location}.${field}[${index}]`;
       const fields: readonly string[] = handlerFields[field];
       for (const name of Object.keys(one))
         if (!fields.includes(name))
@@ -92,7 +93,7 @@ export function numberError(field: string, value: number): string | undefined {
 }
 
 /** Fields whose value is a literal or, with the suffix `Path`, comes from the data. */
-const inEither = [
+const literalOrPathFields = [
   'TimeoutSeconds',
   'HeartbeatSeconds',
   'Error',
@@ -102,11 +103,14 @@ const inEither = [
   'ToleratedFailurePercentage',
 ];
 
-export function checkLimits(state: JsonObject, place: string, reject: Reject): void {
-  for (const name of inEither)
+export function checkLimits(state: JsonObject, location: string, reject: Reject): void {
+  for (const name of literalOrPathFields)
     if (state[name] !== undefined && state[`${name}Path`] !== undefined)
-      reject(place, `it has ${name} and ${name}Path; keep one of them`);
+      reject(location, `it has ${name} and ${name}Path; keep one of them`);
   const { TimeoutSeconds: timeout, HeartbeatSeconds: heartbeat } = state;
   if (typeof timeout === 'number' && typeof heartbeat === 'number' && heartbeat >= timeout)
-    reject(`${place}.HeartbeatSeconds`, `it must be less than TimeoutSeconds, which is ${timeout}`);
+    reject(
+      `${location}.HeartbeatSeconds`,
+      `it must be less than TimeoutSeconds, which is ${timeout}`,
+    );
 }

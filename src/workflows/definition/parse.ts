@@ -2,7 +2,7 @@
 import { type Document, LineCounter, parseDocument } from 'yaml';
 import { UserError } from '../../model/data/errors.ts';
 import type { Json } from '../data/json.ts';
-import { spellOutFunctions } from './enclosing.ts';
+import { expandShortTags } from './enclosing.ts';
 
 export function parseJsonOrYaml(text: string, file: string): Json {
   if (text.trim() === '')
@@ -17,23 +17,27 @@ export function parseJsonOrYaml(text: string, file: string): Json {
     const isJson = /^\s*\{/.test(text);
     if (isJson) rejectComments(text, file);
     // Quote bare placeholders for numbers, which make the file invalid JSON until they are substituted.
-    const filled = isJson
+    const withQuotedPlaceholders = isJson
       ? text.replace(/(:\s*|[[,]\s*)(\$\{[^}"]*\})(?=\s*[,}\]])/g, '$1"$2"')
       : text;
     const lines = new LineCounter();
-    const document = parseDocument(filled, { lineCounter: lines, uniqueKeys: true, merge: true });
+    const document = parseDocument(withQuotedPlaceholders, {
+      lineCounter: lines,
+      uniqueKeys: true,
+      merge: true,
+    });
     const [error] = document.errors;
     if (error !== undefined) {
       const { line, col } = lines.linePos(error.pos[0]);
-      const [what = ''] = error.message.split(/ at line |\n/);
-      if (/call stack/.test(what))
+      const [summary = ''] = error.message.split(/ at line |\n/);
+      if (/call stack/.test(summary))
         throw new UserError(`${file}: the definition is nested too deeply to be read`);
       rejectTitle(text, file);
       throw new UserError(
-        `${file} is neither JSON nor YAML: ${what}, at line ${line}, column ${col}`,
+        `${file} is neither JSON nor YAML: ${summary}, at line ${line}, column ${col}`,
       );
     }
-    spellOutFunctions(document);
+    expandShortTags(document);
     const value = dataOf(document, file);
     validateDepth(value, file);
     return value;
@@ -76,8 +80,8 @@ function validateDepth(value: Json, file: string): void {
 }
 
 function rejectComments(text: string, file: string): void {
-  const outside = text.replace(/"(?:[^"\\\n]|\\.)*"/g, (one) => ' '.repeat(one.length));
-  const at = outside.search(/\/\/|\/\*/);
+  const withoutStrings = text.replace(/"(?:[^"\\\n]|\\.)*"/g, (one) => ' '.repeat(one.length));
+  const at = withoutStrings.search(/\/\/|\/\*/);
   if (at < 0) return;
   const line = text.slice(0, at).split('\n').length;
   throw new UserError(

@@ -17,18 +17,20 @@ export function readWorkflow(text: string, file: string): MachineDefinition {
     throw new UserError(
       `the definition is ${formatValue(text)}; give the text of the file, or JSON.stringify of an object`,
     );
-  const [, path = file, wanted] = /^(.*)#([^#/\\]*)$/.exec(file) ?? [];
+  const [, path = file, selectedName] = /^(.*)#([^#/\\]*)$/.exec(file) ?? [];
   const { inside: found, elsewhere } = readDefinitions(text, path);
   const [only] = found;
   const names = found.flatMap(({ name }) => (name === undefined ? [] : [name]));
-  if (wanted !== undefined) {
-    const one = found.find(({ name }) => name === wanted);
+  if (selectedName !== undefined) {
+    const one = found.find(({ name }) => name === selectedName);
     if (one !== undefined) return one.machine;
-    const other = elsewhere.find(({ name }) => name === wanted);
+    const other = elsewhere.find(({ name }) => name === selectedName);
     if (other !== undefined)
-      throw new UserError(`the definition of ${wanted} is in ${other.elsewhere}; give that file`);
+      throw new UserError(
+        `the definition of ${selectedName} is in ${other.elsewhere}; give that file`,
+      );
     throw new UserError(
-      `${path} has no state machine "${wanted}"${names.length === 0 ? ' in it: the file is a single state machine' : suggestion(wanted, names)}`,
+      `${path} has no state machine "${selectedName}"${names.length === 0 ? ' in it: the file is a single state machine' : suggestion(selectedName, names)}`,
     );
   }
   if (only !== undefined && found.length === 1 && elsewhere.length === 0) return only.machine;
@@ -65,19 +67,19 @@ function readDefinitions(text: string, file: string): Definitions {
       inside: [{ name: undefined, machine: validateDefinition(value, file) }],
       elsewhere: [],
     };
-  const inside = enclosed.flatMap(({ name, definition, references }) => {
+  const embedded = enclosed.flatMap(({ name, definition, references }) => {
     if (definition === undefined) return [];
-    const place = `${file}#${name}`;
-    const one = typeof definition === 'string' ? parseJsonOrYaml(definition, place) : definition;
+    const location = `${file}#${name}`;
+    const one = typeof definition === 'string' ? parseJsonOrYaml(definition, location) : definition;
     return [
       {
         name,
-        machine: validateDefinition(references ? withReferences(one, references) : one, place),
+        machine: validateDefinition(references ? withReferences(one, references) : one, location),
       },
     ];
   });
   const elsewhere = enclosed.filter(({ definition }) => definition === undefined);
-  if (inside.length > 0) return { inside, elsewhere };
+  if (embedded.length > 0) return { inside: embedded, elsewhere };
   const [other] = enclosed;
   throw new UserError(
     other === undefined

@@ -17,8 +17,8 @@ import {
 const maxNesting = 50;
 
 export function validateDefinition(value: Json, file: string): MachineDefinition {
-  const reject = (place: string, why: string): never => {
-    throw new UserError(`${file}${place === '' ? '' : `, ${place}`}: ${why}`);
+  const reject = (location: string, reason: string): never => {
+    throw new UserError(`${file}${location === '' ? '' : `, ${location}`}: ${reason}`);
   };
   if (isOpenWorkflow(value)) return openDefinition(value, file);
   if (isObject(value) && value.specVersion !== undefined)
@@ -32,7 +32,7 @@ export function validateDefinition(value: Json, file: string): MachineDefinition
   return value as unknown as MachineDefinition;
 }
 
-type Reject = (place: string, why: string) => never;
+type Reject = (location: string, reason: string) => never;
 
 /** The context that a state inherits from its enclosing machines. */
 interface EnclosingContext {
@@ -44,16 +44,17 @@ interface EnclosingContext {
 
 function checkMachine(
   machine: JsonObject,
-  place: string,
+  location: string,
   reject: Reject,
-  around: EnclosingContext,
+  enclosing: EnclosingContext,
 ): void {
-  if (around.depth > maxNesting) reject(place, `states nest at most ${maxNesting} levels deep`);
-  const at = (name: string): string => (place === '' ? name : `${place}.${name}`);
+  if (enclosing.depth > maxNesting)
+    reject(location, `states nest at most ${maxNesting} levels deep`);
+  const at = (name: string): string => (location === '' ? name : `${location}.${name}`);
   for (const name of Object.keys(machine))
     if (!machineFields.includes(name))
-      reject(place, `a state machine has no field "${name}"${suggestion(name, machineFields)}`);
-  checkNumbers(machine, place, reject);
+      reject(location, `a state machine has no field "${name}"${suggestion(name, machineFields)}`);
+  checkNumbers(machine, location, reject);
   const { States: states, StartAt: start, QueryLanguage: language } = machine;
   if (language !== undefined && !queryLanguages.includes(language))
     reject(at('QueryLanguage'), languageError(language));
@@ -61,75 +62,78 @@ function checkMachine(
     return reject(at('States'), 'there are no states');
   const names = Object.keys(states);
   if (typeof start !== 'string') return reject(at('StartAt'), 'the first state is missing');
-  const target = (name: Json | undefined, where: string): void => {
+  const target = (name: Json | undefined, referrer: string): void => {
     if (typeof name !== 'string' || !Object.hasOwn(states, name))
-      reject(where, `there is no state ${JSON.stringify(name)}${suggestion(String(name), names)}`);
+      reject(
+        referrer,
+        `there is no state ${JSON.stringify(name)}${suggestion(String(name), names)}`,
+      );
   };
   target(start, at('StartAt'));
   for (const [name, state] of Object.entries(states)) {
-    const before = around.names.get(name);
+    const before = enclosing.names.get(name);
     if (before !== undefined)
       reject(
         at(`States.${name}`),
         `${before} has the same name; names must be unique in the whole definition`,
       );
-    around.names.set(name, at(`States.${name}`));
-    checkState(state, at(`States.${name}`), target, reject, around);
+    enclosing.names.set(name, at(`States.${name}`));
+    checkState(state, at(`States.${name}`), target, reject, enclosing);
   }
 }
 
 function checkState(
   state: Json,
-  place: string,
-  target: (name: Json | undefined, where: string) => void,
+  location: string,
+  target: (name: Json | undefined, referrer: string) => void,
   reject: Reject,
-  around: EnclosingContext,
+  enclosing: EnclosingContext,
 ): void {
-  if (!isObject(state)) return reject(place, 'it is not an object');
+  if (!isObject(state)) return reject(location, 'it is not an object');
   const type = state.Type as StateType;
   const types = Object.keys(stateFields);
   const fields = stateFields[type];
   if (!types.includes(type)) {
     return reject(
-      place,
+      location,
       `there is no type ${JSON.stringify(state.Type)}${suggestion(String(state.Type), types)}`,
     );
   }
   for (const name of Object.keys(state))
     if (!fields.includes(name))
-      reject(place, `a ${type} has no field "${name}"${suggestion(name, fields)}`);
-  checkLanguage(state, place, reject, around);
-  checkNumbers(state, place, reject);
-  checkLimits(state, place, reject);
-  const inner = { ...around, depth: around.depth + 1 };
-  const goesOn = !['Choice', 'Succeed', 'Fail'].includes(type);
-  if (goesOn && (state.Next === undefined) === (state.End !== true))
-    reject(place, 'it needs either Next or "End": true');
-  if (state.Next !== undefined) target(state.Next, `${place}.Next`);
-  checkHandlers(state, place, reject);
+      reject(location, `a ${type} has no field "${name}"${suggestion(name, fields)}`);
+  checkLanguage(state, location, reject, enclosing);
+  checkNumbers(state, location, reject);
+  checkLimits(state, location, reject);
+  const inner = { ...enclosing, depth: enclosing.depth + 1 };
+  const needsNext = !['Choice', 'Succeed', 'Fail'].includes(type);
+  if (needsNext && (state.Next === undefined) === (state.End !== true))
+    reject(location, 'it needs either Next or "End": true');
+  if (state.Next !== undefined) target(state.Next, `${location}.Next`);
+  checkHandlers(state, location, reject);
   for (const [index, one] of listOf(state.Catch).entries())
-    target(one.Next, `${place}.Catch[${index}].Next`);
+    target(one.Next, `${location}.Catch[${index}].Next`);
   for (const [index, one] of listOf(state.Retry).entries())
-    checkNumbers(one, `${place}.Retry[${index}]`, reject);
-  if (type === 'Choice') checkChoice(state as StateDefinition, place, target, reject);
-  if (type === 'Task' && typeof state.Resource !== 'string') reject(place, 'it has no Resource');
+    checkNumbers(one, `${location}.Retry[${index}]`, reject);
+  if (type === 'Choice') checkChoice(state as StateDefinition, location, target, reject);
+  if (type === 'Task' && typeof state.Resource !== 'string') reject(location, 'it has no Resource');
   if (type === 'Parallel') {
     if (!Array.isArray(state.Branches) || state.Branches.length === 0)
-      reject(place, 'it has no Branches');
-    for (const [index, branch] of objectList(state, 'Branches', place, reject).entries())
-      checkMachine(branch, `${place}.Branches[${index}]`, reject, inner);
+      reject(location, 'it has no Branches');
+    for (const [index, branch] of objectList(state, 'Branches', location, reject).entries())
+      checkMachine(branch, `${location}.Branches[${index}]`, reject, inner);
   }
-  const isQuery = usesQueries(state as StateDefinition, around.language);
-  checkExpressions(state as StateDefinition, place, isQuery, reject);
+  const isQuery = usesQueries(state as StateDefinition, enclosing.language);
+  checkExpressions(state as StateDefinition, location, isQuery, reject);
   if (type !== 'Map') return;
   const processor = state.ItemProcessor ?? state.Iterator;
-  if (!isObject(processor)) return reject(place, 'it has no ItemProcessor');
-  checkMachine(processor, `${place}.ItemProcessor`, reject, inner);
+  if (!isObject(processor)) return reject(location, 'it has no ItemProcessor');
+  checkMachine(processor, `${location}.ItemProcessor`, reject, inner);
 }
 
 const queryLanguages: readonly Json[] = ['JSONPath', 'JSONata'];
-const languageError = (given: Json): string =>
-  `it is ${JSON.stringify(given)}; it must be "JSONPath" or "JSONata"`;
+const languageError = (actual: Json): string =>
+  `it is ${JSON.stringify(actual)}; it must be "JSONPath" or "JSONata"`;
 
 /**
  * Validates a state's query language. A state may use JSONata in a JSONPath definition, but not the reverse, and may
@@ -137,33 +141,33 @@ const languageError = (given: Json): string =>
  */
 function checkLanguage(
   state: JsonObject,
-  place: string,
+  location: string,
   reject: Reject,
   { language, depth }: EnclosingContext,
 ): void {
-  const own = state.QueryLanguage;
-  if (own !== undefined && !queryLanguages.includes(own))
-    reject(`${place}.QueryLanguage`, languageError(own));
-  if (language === 'JSONata' && own === 'JSONPath')
-    reject(place, 'the whole definition uses JSONata, so that a state cannot use JSONPath');
+  const declared = state.QueryLanguage;
+  if (declared !== undefined && !queryLanguages.includes(declared))
+    reject(`${location}.QueryLanguage`, languageError(declared));
+  if (language === 'JSONata' && declared === 'JSONPath')
+    reject(location, 'the whole definition uses JSONata, so that a state cannot use JSONPath');
   // Inside a Map or Parallel that uses JSONata, both query languages are accepted unchanged.
-  if (own === undefined && depth > 0 && language !== 'JSONata') return;
-  const used = own ?? language ?? 'JSONPath';
-  const foreign = otherLanguage[used === 'JSONata' ? 'JSONPath' : 'JSONata'];
-  for (const [name, instead] of Object.entries(foreign))
+  if (declared === undefined && depth > 0 && language !== 'JSONata') return;
+  const effective = declared ?? language ?? 'JSONPath';
+  const foreign = otherLanguage[effective === 'JSONata' ? 'JSONPath' : 'JSONata'];
+  for (const [name, advice] of Object.entries(foreign))
     if (state[name] !== undefined)
-      reject(place, `a state in ${String(used)} has no field "${name}"; ${instead}`);
+      reject(location, `a state in ${String(effective)} has no field "${name}"; ${advice}`);
 }
 
 /** Validates numeric fields. The only strings allowed are JSONata (`{% ... %}`) and placeholders (`${...}`). */
-function checkNumbers(one: JsonObject, place: string, reject: Reject): void {
+function checkNumbers(one: JsonObject, location: string, reject: Reject): void {
   for (const name of numberFields) {
     const value = one[name];
     if (value === undefined) continue;
-    const at = place === '' ? name : `${place}.${name}`;
+    const at = location === '' ? name : `${location}.${name}`;
     if (typeof value === 'number') {
-      const why = numberError(name, value);
-      if (why !== undefined) reject(at, why);
+      const reason = numberError(name, value);
+      if (reason !== undefined) reject(at, reason);
       continue;
     }
     if (typeof value === 'string' && /^\s*\{%|\$\{/.test(value)) continue;
@@ -177,31 +181,31 @@ function checkNumbers(one: JsonObject, place: string, reject: Reject): void {
 
 function checkChoice(
   state: StateDefinition,
-  place: string,
-  target: (name: Json | undefined, where: string) => void,
+  location: string,
+  target: (name: Json | undefined, referrer: string) => void,
   reject: Reject,
 ): void {
   if (!Array.isArray(state.Choices) || state.Choices.length === 0)
-    reject(place, 'it has no Choices');
-  if (state.Default !== undefined) target(state.Default, `${place}.Default`);
-  const rule = (one: JsonObject, where: string): void => {
+    reject(location, 'it has no Choices');
+  if (state.Default !== undefined) target(state.Default, `${location}.Default`);
+  const rule = (one: JsonObject, referrer: string): void => {
     const parts = [...listOf(one.And), ...listOf(one.Or), ...(isObject(one.Not) ? [one.Not] : [])];
-    for (const [index, part] of parts.entries()) rule(part, `${where}[${index}]`);
+    for (const [index, part] of parts.entries()) rule(part, `${referrer}[${index}]`);
     if (parts.length > 0 || one.Condition !== undefined) return;
     const operators = Object.keys(one).map((name) => name.replace(/Path$/, ''));
     if (!operators.some((name) => choiceOperators.includes(name))) {
-      const given = Object.keys(one).filter(
+      const actual = Object.keys(one).filter(
         (name) => !['Variable', 'Next', 'Comment', 'Assign'].includes(name),
       );
       reject(
-        where,
-        `there is no comparison ${given.join(', ') || 'in it'}${suggestion(given[0] ?? '', choiceOperators)}`,
+        referrer,
+        `there is no comparison ${actual.join(', ') || 'in it'}${suggestion(actual[0] ?? '', choiceOperators)}`,
       );
     }
   };
-  for (const [index, one] of objectList(state, 'Choices', place, reject).entries()) {
-    target(one.Next, `${place}.Choices[${index}].Next`);
-    rule(one, `${place}.Choices[${index}]`);
+  for (const [index, one] of objectList(state, 'Choices', location, reject).entries()) {
+    target(one.Next, `${location}.Choices[${index}].Next`);
+    rule(one, `${location}.Choices[${index}]`);
   }
 }
 

@@ -41,7 +41,7 @@ export function flowOf(driver: Driver, directory: Directory): Family {
   const { instances } = driver;
   const wait = directory.wait as NonNullable<Directory['wait']>;
 
-  const carryOut = (
+  const executeCommands = (
     before: FlowContext,
     { state: execution, commands }: Progress,
     emit: (effect: Effect) => void,
@@ -147,7 +147,7 @@ export function flowOf(driver: Driver, directory: Directory): Family {
     },
     actions: {
       begin: enqueueActions(({ context, enqueue }) =>
-        enqueue.assign(carryOut(context, first, enqueue.emit)),
+        enqueue.assign(executeCommands(context, first, enqueue.emit)),
       ),
       receive: enqueueActions(({ context, event, enqueue }) => {
         if (event.type === 'CANCEL') return;
@@ -157,7 +157,7 @@ export function flowOf(driver: Driver, directory: Directory): Family {
           moveOf(context.execution, at as Pending, event),
           at?.thread ?? [],
         );
-        enqueue.assign(carryOut({ ...context, pending }, progress, enqueue.emit));
+        enqueue.assign(executeCommands({ ...context, pending }, progress, enqueue.emit));
       }),
       cancel: enqueueActions(({ context, enqueue }) => {
         for (const [key, { service }] of Object.entries(context.pending))

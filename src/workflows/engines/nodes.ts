@@ -17,7 +17,7 @@ import { clockService, clockServiceId, decisionService, decisionServiceId } from
 /** The name of the workflow within the orchestrator. */
 const workflowName = 'execution';
 
-export function nodesUnder(
+export function orchestratorNodes(
   driver: Driver,
   options: ServiceOptions,
 ): Readonly<Record<string, Process | Node>> {

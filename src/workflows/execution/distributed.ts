@@ -10,10 +10,10 @@ export interface Input {
 }
 
 /** The items in the format of `$$.Map.Item`. Only a distributed Map accepts an object; its entries become the items. */
-export function itemsOf(items: Json, isAlone: boolean): readonly JsonObject[] | undefined {
+export function itemsOf(items: Json, isDistributed: boolean): readonly JsonObject[] | undefined {
   if (Array.isArray(items))
     return (items as readonly Json[]).map((Value, Index) => ({ Index, Value }));
-  if (!isAlone || !isObject(items)) return undefined;
+  if (!isDistributed || !isObject(items)) return undefined;
   return Object.entries(items).map(([Key, Value], Index) => ({ Index, Key, Value }));
 }
 

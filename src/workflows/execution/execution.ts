@@ -6,10 +6,10 @@ import type { RandomSource } from '../data/intrinsics.ts';
 import type { Json, JsonObject } from '../data/json.ts';
 import type { MachineDefinition } from '../definition/types.ts';
 import { type Graph, graphOf, yearSeconds } from '../semantics/graph.ts';
-import { JobQueue } from './agenda.ts';
 import { errorDetails } from './errors.ts';
 import { Executor } from './executor.ts';
 import type { EventDetails, HistoryEvent } from './history.ts';
+import { JobQueue } from './job-queue.ts';
 import type { Services } from './services.ts';
 import type { ExecutionEnvironment } from './visit.ts';
 
@@ -36,7 +36,7 @@ export interface ExecutionResult {
 /** The history event limit of Step Functions. Exceeding it fails the execution, which also ends an infinite loop. */
 const maxEvents = 25_000;
 /** The event limit with a distributed Map. AWS keeps a separate history per iteration; here they share one. */
-const maxWithDistributed = 1_000_000;
+const maxDistributedEvents = 1_000_000;
 
 class HistoryFull extends Error {}
 
@@ -65,38 +65,38 @@ export function executeUpTo(
     startMs = Date.UTC(2026, 0, 1),
     name = 'execution',
   } = options;
-  const agenda = new JobQueue();
+  const jobs = new JobQueue();
   const events: HistoryEvent[] = [];
   const isDistributed = [...graph.all.values()].some((node) => node.isDistributed);
-  const limit = Math.min(eventLimit, isDistributed ? maxWithDistributed : maxEvents);
+  const limit = Math.min(eventLimit, isDistributed ? maxDistributedEvents : maxEvents);
   const record = (type: string, details: EventDetails, previousEventId: number): number => {
     if (events.length >= limit - 1 && !type.startsWith('Execution')) throw new HistoryFull();
     const id = events.length + 1;
-    events.push({ id, previousEventId, type, atMs: agenda.now, ...details });
+    events.push({ id, previousEventId, type, atMs: jobs.now, ...details });
     return id;
   };
   const counts = new Map<string, number>();
-  const countOf = (what: string): number => counts.get(what) ?? 0;
-  const around: ExecutionEnvironment = {
+  const countOf = (key: string): number => counts.get(key) ?? 0;
+  const environment: ExecutionEnvironment = {
     services,
-    chance: chanceOf(seed, () => startMs + agenda.now),
+    randomSource: createRandomSource(seed, () => startMs + jobs.now),
     record,
     startMs,
     countOf,
-    now: () => agenda.now,
+    now: () => jobs.now,
     execution: contextOf(name, input, startMs),
-    count: (what) => {
-      counts.set(what, countOf(what) + 1);
-      return countOf(what);
+    count: (key) => {
+      counts.set(key, countOf(key) + 1);
+      return countOf(key);
     },
   };
   record('ExecutionStarted', { input }, 0);
-  const executor = new Executor(graph, around, agenda, input);
+  const executor = new Executor(graph, environment, jobs, input);
   const { deadline } = graph;
   const deadlineMs = deadline && (deadline.seconds ?? yearSeconds) * 1000;
-  const end = runToEnd(executor, agenda, deadlineMs);
+  const end = runToEnd(executor, jobs, deadlineMs);
   const { data: output, scope } = executor.main;
-  const ended = { events, durationMs: agenda.now };
+  const ended = { events, durationMs: jobs.now };
   switch (end?.status) {
     case undefined:
       return { status: 'WAITING', ...ended };
@@ -116,18 +116,18 @@ export function executeUpTo(
 
 function runToEnd(
   executor: Executor,
-  agenda: JobQueue,
+  jobs: JobQueue,
   deadlineMs: number | undefined,
 ): Pick<NonNullable<Executor['end']>, 'status' | 'failure'> | undefined {
   try {
-    while (executor.end === undefined && agenda.runNext(deadlineMs ?? Number.POSITIVE_INFINITY));
+    while (executor.end === undefined && jobs.runNext(deadlineMs ?? Number.POSITIVE_INFINITY));
   } catch (error) {
     if (!(error instanceof HistoryFull)) throw error;
     const why = `The execution reached the maximum number of history events (${maxEvents}).`;
     return { status: 'FAILED', failure: { kind: 'runtime', error: 'States.Runtime', why } };
   }
   if (executor.end === undefined && deadlineMs !== undefined) {
-    agenda.now = deadlineMs;
+    jobs.now = deadlineMs;
     executor.send({ type: 'timer', timer: 'deadline' });
   }
   return executor.end;
@@ -148,13 +148,14 @@ function contextOf(name: string, input: Json, startMs: number): JsonObject {
   };
 }
 
-function chanceOf(seed: number | string, nowMs: () => number): RandomSource {
+function createRandomSource(seed: number | string, nowMs: () => number): RandomSource {
   const random = seedrandom.alea(`workflow ${seed}`);
   const digits = (count: number): string =>
     Array.from({ length: count }, () => Math.floor(random() * 16).toString(16)).join('');
   return {
     nowMs,
-    random: (own) => (own === undefined ? random() : seedrandom.alea(`seed ${String(own)}`)()),
+    random: (explicitSeed) =>
+      explicitSeed === undefined ? random() : seedrandom.alea(`seed ${String(explicitSeed)}`)(),
     uuid: () =>
       `${digits(8)}-${digits(4)}-4${digits(3)}-${'89ab'[Math.floor(random() * 4)]}${digits(3)}-${digits(12)}`,
   };

@@ -10,9 +10,9 @@ import type {
   WorkflowState,
 } from '../semantics/protocol.ts';
 import { start, step } from '../semantics/step.ts';
-import type { JobQueue } from './agenda.ts';
 import { evaluateInput, type Frame, frameOf, join, resultOf, spawn } from './frames.ts';
-import { caughtOutput, finishState } from './leaving.ts';
+import type { JobQueue } from './job-queue.ts';
+import { caughtOutput, finishState } from './outputs.ts';
 import { call, type Request, recordResponse, recordTask } from './tasks.ts';
 import { type ExecutionEnvironment, record, type Visit } from './visit.ts';
 
@@ -21,16 +21,16 @@ export class Executor {
   end: Extract<Command, { type: 'end' }> | undefined;
   readonly main: Frame;
   readonly #graph: Graph;
-  readonly #around: ExecutionEnvironment;
-  readonly #agenda: JobQueue;
+  readonly #environment: ExecutionEnvironment;
+  readonly #jobs: JobQueue;
   #state: WorkflowState = null;
   /** Failed expressions that are in the history already. */
   readonly #reported = new WeakSet<Failure>();
 
-  constructor(graph: Graph, around: ExecutionEnvironment, agenda: JobQueue, input: Json) {
+  constructor(graph: Graph, environment: ExecutionEnvironment, jobs: JobQueue, input: Json) {
     this.#graph = graph;
-    this.#around = around;
-    this.#agenda = agenda;
+    this.#environment = environment;
+    this.#jobs = jobs;
     const scope = { variables: {}, outer: undefined, item: undefined, iterations: [], last: 0 };
     this.main = frameOf([], scope, input);
     const { state, commands } = start(graph);
@@ -60,7 +60,9 @@ export class Executor {
         // Schedule the evaluation, so that concurrent threads interleave one state at a time.
         return this.#after(frame, 0, () => {
           if (this.#beginIteration(frame, node))
-            this.#evaluate(frame, () => evaluateInput(this.#around, frame, node, command.retries));
+            this.#evaluate(frame, () =>
+              evaluateInput(this.#environment, frame, node, command.retries),
+            );
         });
       case 'evaluate output':
         return this.#evaluate(frame, () => {
@@ -85,7 +87,7 @@ export class Executor {
         this.#reportExpression(visit, command.failure);
         const retrier = node.retriers[command.retrier] as Retrier;
         const limit = backoffSeconds(retrier, command.count);
-        const { random } = this.#around.chance;
+        const { random } = this.#environment.randomSource;
         const seconds = retrier.hasJitter ? Math.floor(random() * (limit + 1)) : limit;
         return this.#startTimer(frame, 'backoff', seconds * 1000);
       }
@@ -98,8 +100,8 @@ export class Executor {
         return;
       case 'state failed': {
         const { failure, isInCatcher } = command;
-        const isOfWork = failure.kind === 'task' || this.#reported.has(failure);
-        if (node.machines.length > 0 && isOfWork && !isInCatcher)
+        const isWorkFailure = failure.kind === 'task' || this.#reported.has(failure);
+        if (node.machines.length > 0 && isWorkFailure && !isInCatcher)
           record(visit, `${node.type}StateFailed`, { stateName: node.name });
         return this.#reportExpression(visit, failure);
       }
@@ -112,7 +114,7 @@ export class Executor {
 
   #after(frame: Frame, ms: number, run: () => void): void {
     const { epoch } = frame;
-    this.#agenda.schedule(ms, () => frame.epoch !== epoch, run);
+    this.#jobs.schedule(ms, () => frame.epoch !== epoch, run);
   }
 
   #startTimer(frame: Frame, timer: Timer, ms: number): void {
@@ -153,8 +155,11 @@ export class Executor {
       this.send({ type: 'child ended', slot: id.at(-1) as number, failure }, id.slice(0, -1));
       return false;
     }
-    const about = { stateName: node.parent?.name ?? '', index: scope.iterations.at(-1) as number };
-    record({ around: this.#around, scope }, 'MapIterationStarted', about);
+    const details = {
+      stateName: node.parent?.name ?? '',
+      index: scope.iterations.at(-1) as number,
+    };
+    record({ around: this.#environment, scope }, 'MapIterationStarted', details);
     return true;
   }
 

@@ -60,13 +60,13 @@ export function resultOf({ visit, result, fork }: Frame, { type, name }: Node): 
 
 /** Evaluates a state's input. Returns the event for `step`, or undefined for a plain `evaluated` event. */
 export function evaluateInput(
-  around: ExecutionEnvironment,
+  environment: ExecutionEnvironment,
   frame: Frame,
   node: Node,
   retries: number,
 ): WorkflowEvent | undefined {
   if (retries === 0) {
-    frame.visit = recordEntry(around, node, frame.scope, frame.data);
+    frame.visit = recordEntry(environment, node, frame.scope, frame.data);
     if (!node.isQuery) {
       const effective = selectPath(node.definition.InputPath, frame.data, frame.visit);
       frame.visit = { ...frame.visit, effective };

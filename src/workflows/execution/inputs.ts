@@ -8,20 +8,26 @@ import { type ExecutionEnvironment, record, type Visit } from './visit.ts';
 
 /** Records the `StateEntered` event, and returns the new visit. InputPath is not applied yet. */
 export function recordEntry(
-  around: ExecutionEnvironment,
+  environment: ExecutionEnvironment,
   node: Node,
   scope: Scope,
   raw: Json,
 ): Visit {
   const { name, definition: state, isQuery } = node;
   const before = scope.last;
-  record({ around, scope }, `${state.Type}StateEntered`, { stateName: name, input: raw });
+  record({ around: environment, scope }, `${state.Type}StateEntered`, {
+    stateName: name,
+    input: raw,
+  });
   const context: JsonObject = {
-    ...around.execution,
-    State: { EnteredTime: new Date(around.startMs + around.now()).toISOString(), Name: name },
+    ...environment.execution,
+    State: {
+      EnteredTime: new Date(environment.startMs + environment.now()).toISOString(),
+      Name: name,
+    },
     ...(scope.item !== undefined && { Map: { Item: scope.item } }),
   };
-  return { around, name, state, scope, before, isQuery, raw, context, effective: raw };
+  return { around: environment, name, state, scope, before, isQuery, raw, context, effective: raw };
 }
 
 /** The index of the first rule that holds, or -1. */
@@ -42,19 +48,23 @@ function evaluateCondition(visit: Visit, value: Json, location: string): boolean
 
 export function waitMs(visit: Visit): number {
   const { state, around, isQuery } = visit;
-  const given = fieldOf(visit, 'Seconds');
-  if (given !== undefined) {
+  const rawSeconds = fieldOf(visit, 'Seconds');
+  if (rawSeconds !== undefined) {
     // The value at `SecondsPath` may be a string of digits.
-    const isDigits = !isQuery && typeof given === 'string' && /^\d+$/.test(given);
-    const seconds = isDigits ? Number(given) : given;
+    const isDigits = !isQuery && typeof rawSeconds === 'string' && /^\d+$/.test(rawSeconds);
+    const seconds = isDigits ? Number(rawSeconds) : rawSeconds;
     if (typeof seconds === 'number' && Number.isInteger(seconds) && seconds >= 0)
       return seconds * 1000;
-    const why = `must be a whole number of seconds, not ${JSON.stringify(given)}`;
+    const why = `must be a whole number of seconds, not ${JSON.stringify(rawSeconds)}`;
     throw fieldError(visit, 'Seconds', why);
   }
   const timestamp = fieldOf(visit, 'Timestamp');
   const untilMs = instantOf(timestamp, true);
   if (untilMs !== undefined) return Math.max(0, untilMs - (around.startMs + around.now()));
-  const shown = JSON.stringify(timestamp ?? state.Timestamp ?? null);
-  throw fieldError(visit, 'Timestamp', `${shown} is not a time such as 2026-01-01T00:00:00Z`);
+  const timestampText = JSON.stringify(timestamp ?? state.Timestamp ?? null);
+  throw fieldError(
+    visit,
+    'Timestamp',
+    `${timestampText} is not a time such as 2026-01-01T00:00:00Z`,
+  );
 }

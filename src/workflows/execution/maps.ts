@@ -11,7 +11,7 @@ import {
   toleratedItems,
   writtenResult,
 } from './distributed.ts';
-import { calledWith, fieldError, fieldOf, pathData, query, template } from './values.ts';
+import { callArguments, evaluateTemplate, fieldError, fieldOf, pathData, query } from './values.ts';
 import { record, type Visit } from './visit.ts';
 
 export function startMap(visit: Visit): {
@@ -19,7 +19,7 @@ export function startMap(visit: Visit): {
   readonly items: Items;
 } {
   const { name, state } = visit;
-  const all = state.ItemReader === undefined ? ownItems(visit) : itemsRead(visit);
+  const all = state.ItemReader === undefined ? inlineItems(visit) : readItems(visit);
   const limit = concurrency(visit);
   const inputs = inputsOf(visit, all);
   record(visit, 'MapStateStarted', { stateName: name, length: all.length });
@@ -36,10 +36,10 @@ export function mapResult(visit: Visit, results: readonly Json[]): Json {
   const writer = state.ResultWriter;
   if (!isObject(writer)) return results;
   if (writer.Resource === undefined) return flattenResults(results, writer);
-  return writtenResult(around.chance.uuid(), calledWith(visit, writer, 'ResultWriter'));
+  return writtenResult(around.randomSource.uuid(), callArguments(visit, writer, 'ResultWriter'));
 }
 
-function ownItems(visit: Visit): readonly JsonObject[] {
+function inlineItems(visit: Visit): readonly JsonObject[] {
   const { name, state, isQuery, effective } = visit;
   const items = isQuery
     ? state.Items === undefined
@@ -51,14 +51,14 @@ function ownItems(visit: Visit): readonly JsonObject[] {
   const found = itemsOf(items, isDistributed(state));
   if (found !== undefined) return found;
   const why = `an array is needed for the items of ${name}, not ${JSON.stringify(items)}`;
-  const place = state.Items === undefined ? undefined : 'Items';
+  const location = state.Items === undefined ? undefined : 'Items';
   throw isQuery
-    ? new StateError('query', 'States.QueryEvaluationError', why, place)
+    ? new StateError('query', 'States.QueryEvaluationError', why, location)
     : runtimeError(why);
 }
 
 /** The items of an ItemReader: the mocked response for the Map state, or one empty item if that is not an array. */
-function itemsRead(visit: Visit): readonly JsonObject[] {
+function readItems(visit: Visit): readonly JsonObject[] {
   const { name, state, scope, around } = visit;
   const reader = state.ItemReader as JsonObject;
   const { result } = around.services({
@@ -66,7 +66,7 @@ function itemsRead(visit: Visit): readonly JsonObject[] {
     resource: String(reader.Resource),
     attempt: 1,
     visit: 1,
-    input: calledWith(visit, reader, 'ItemReader'),
+    input: callArguments(visit, reader, 'ItemReader'),
     iterations: scope.iterations,
     total: around.count(`attempt ${name}`) - 1,
   });
@@ -76,33 +76,33 @@ function itemsRead(visit: Visit): readonly JsonObject[] {
   }
   const items = itemsOf(result.value, false) ?? [{ Index: 0, Value: {} }];
   const config = isObject(reader.ReaderConfig) ? reader.ReaderConfig : {};
-  const most = fieldOf(visit, 'MaxItems', config);
-  return typeof most === 'number' ? items.slice(0, most) : items;
+  const maxItems = fieldOf(visit, 'MaxItems', config);
+  return typeof maxItems === 'number' ? items.slice(0, maxItems) : items;
 }
 
 /** The input of each iteration: an item, or a batch of them. */
 function inputsOf(visit: Visit, items: readonly JsonObject[]): readonly Input[] {
   const { state, isQuery } = visit;
   const selector = state.ItemSelector ?? state.Parameters;
-  const each = items.map((item): Input => {
+  const itemInputs = items.map((item): Input => {
     const at = { ...visit, context: { ...visit.context, Map: { Item: item } } };
     const value = (): Json => {
       if (selector !== undefined)
-        return isQuery ? query(at, selector, 'ItemSelector') : template(at, selector);
-      const { Key: key, Value: own = null } = item;
-      return key === undefined ? own : { Key: key, Value: own };
+        return isQuery ? query(at, selector, 'ItemSelector') : evaluateTemplate(at, selector);
+      const { Key: key, Value: itemValue = null } = item;
+      return key === undefined ? itemValue : { Key: key, Value: itemValue };
     };
     return { item, value, size: 1 };
   });
   const batcher = state.ItemBatcher;
-  if (!isObject(batcher)) return each;
-  const most = (field: string): number => {
+  if (!isObject(batcher)) return itemInputs;
+  const limitOf = (field: string): number => {
     const value = fieldOf(visit, field, batcher);
     if (value === undefined) return Number.POSITIVE_INFINITY;
     if (typeof value === 'number' && value >= 1) return value;
     throw fieldError(visit, field, `must be at least 1, not ${JSON.stringify(value)}`);
   };
-  const limits = { items: most('MaxItemsPerBatch'), bytes: most('MaxInputBytesPerBatch') };
+  const limits = { items: limitOf('MaxItemsPerBatch'), bytes: limitOf('MaxInputBytesPerBatch') };
   const { BatchInput: shared } = batcher;
   const common =
     shared === undefined
@@ -110,10 +110,10 @@ function inputsOf(visit: Visit, items: readonly JsonObject[]): readonly Input[] 
       : {
           BatchInput: isQuery
             ? query(visit, shared, 'ItemBatcher/BatchInput')
-            : template(visit, shared),
+            : evaluateTemplate(visit, shared),
         };
   return batchesOf(
-    each.map(({ value }) => value()),
+    itemInputs.map(({ value }) => value()),
     limits,
   ).map((batch, index) => {
     const value = { ...common, Items: batch };
@@ -122,12 +122,16 @@ function inputsOf(visit: Visit, items: readonly JsonObject[]): readonly Input[] 
 }
 
 function toleranceOf(visit: Visit, total: number): number {
-  const most = (field: string): number => {
+  const limitOf = (field: string): number => {
     const value = fieldOf(visit, field) ?? 0;
     if (typeof value === 'number' && value >= 0) return value;
     throw fieldError(visit, field, `must be a number, not ${JSON.stringify(value)}`);
   };
-  return toleratedItems(total, most('ToleratedFailureCount'), most('ToleratedFailurePercentage'));
+  return toleratedItems(
+    total,
+    limitOf('ToleratedFailureCount'),
+    limitOf('ToleratedFailurePercentage'),
+  );
 }
 
 function concurrency(visit: Visit): number {

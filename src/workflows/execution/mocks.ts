@@ -21,9 +21,9 @@ export const answering: Services = (call) => ({
 });
 
 /** The services of a test case. Throws a {@link UserError} that names the place in the file. */
-export function mockedServices(value: Json, file: string, wanted?: string): Services {
-  const reject = (why: string): never => {
-    throw new UserError(`${file}: ${why}`);
+export function mockedServices(value: Json, file: string, testCaseName?: string): Services {
+  const reject = (reason: string): never => {
+    throw new UserError(`${file}: ${reason}`);
   };
   if (!isObject(value) || !isObject(value.StateMachines) || !isObject(value.MockedResponses))
     return reject('it needs StateMachines and MockedResponses');
@@ -32,7 +32,7 @@ export function mockedServices(value: Json, file: string, wanted?: string): Serv
     if (isObject(machine) && isObject(machine.TestCases))
       for (const [name, one] of Object.entries(machine.TestCases))
         if (isObject(one)) cases.set(name, one);
-  const name = wanted ?? [...cases.keys()][0] ?? '';
+  const name = testCaseName ?? [...cases.keys()][0] ?? '';
   const chosen = cases.get(name);
   if (chosen === undefined)
     return reject(`there is no test case "${name}"${suggestion(name, [...cases.keys()])}`);

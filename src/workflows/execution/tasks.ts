@@ -39,14 +39,14 @@ export function call(visit: Visit, { input, retries, timeout, heartbeat }: Reque
     ...(heartbeat !== undefined && { heartbeatInSeconds: heartbeat }),
   });
   recordTask(visit, 'Started', {});
-  const place = `visit ${scope.iterations.join('.')} ${name}`;
+  const visitKey = `visit ${scope.iterations.join('.')} ${name}`;
   const outcome = around.services({
     stateName: name,
     resource,
     input,
     attempt: retries + 1,
     iterations: scope.iterations,
-    visit: retries === 0 ? around.count(place) : around.countOf(place),
+    visit: retries === 0 ? around.count(visitKey) : around.countOf(visitKey),
     total: around.count(`attempt ${name}`) - 1,
   });
   if (outcome.submitted !== undefined)
@@ -71,10 +71,10 @@ export function recordResponse(
   return { value };
 }
 
-export function recordTask(visit: Visit, what: string, details: EventDetails, family?: string) {
+export function recordTask(visit: Visit, suffix: string, details: EventDetails, family?: string) {
   const resource = resourceOf(String(visit.state.Resource));
   const { service, action } = resource;
-  record(visit, `${family ?? eventFamily(resource)}${what}`, {
+  record(visit, `${family ?? eventFamily(resource)}${suffix}`, {
     stateName: visit.name,
     ...(service !== undefined && { service }),
     ...(action !== undefined && { action }),

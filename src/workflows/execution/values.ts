@@ -14,8 +14,8 @@ export function pathData({ effective: data, context, scope }: Visit): PathData {
 }
 
 /** Evaluates a JSONPath template on the state's effective input. */
-export function template(visit: Visit, value: Json): Json {
-  return pathTemplate(value, pathData(visit), visit.around.chance);
+export function evaluateTemplate(visit: Visit, value: Json): Json {
+  return pathTemplate(value, pathData(visit), visit.around.randomSource);
 }
 
 /**
@@ -25,7 +25,12 @@ export function template(visit: Visit, value: Json): Json {
 export function query(visit: Visit, value: Json, location: string, extra: JsonObject = {}): Json {
   const { raw: input, context, scope, around } = visit;
   const states = { input, context, ...extra };
-  return queryTemplate(value, { states, variables: variablesOf(scope) }, around.chance, location);
+  return queryTemplate(
+    value,
+    { states, variables: variablesOf(scope) },
+    around.randomSource,
+    location,
+  );
 }
 
 /** The input of a task, a branch or a Pass: Parameters or Arguments if given, otherwise the state's input. */
@@ -33,13 +38,13 @@ export function effectiveParameters(visit: Visit): Json {
   const { state, effective, isQuery } = visit;
   if (isQuery)
     return state.Arguments === undefined ? effective : query(visit, state.Arguments, 'Arguments');
-  return state.Parameters === undefined ? effective : template(visit, state.Parameters);
+  return state.Parameters === undefined ? effective : evaluateTemplate(visit, state.Parameters);
 }
 
 /** The arguments for the ItemReader or ResultWriter of a Map. */
-export function calledWith(visit: Visit, called: JsonObject, location: string): Json {
+export function callArguments(visit: Visit, called: JsonObject, location: string): Json {
   if (visit.isQuery) return query(visit, called.Arguments ?? {}, `${location}/Arguments`);
-  return template(visit, called.Parameters ?? {});
+  return evaluateTemplate(visit, called.Parameters ?? {});
 }
 
 /** Applies an InputPath or OutputPath. A null path gives an empty object. */
@@ -82,7 +87,7 @@ export function textOf(visit: Visit, field: 'Error' | 'Cause'): string | undefin
       ? query(visit, state[field] as Json, field)
       : path === undefined
         ? state[field]
-        : pathValue(String(path), pathData(visit), around.chance);
+        : pathValue(String(path), pathData(visit), around.randomSource);
   if (value === undefined) return undefined;
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
@@ -97,7 +102,7 @@ export function assignedVariables(
   if (value === undefined) return {};
   const found = visit.isQuery
     ? query(visit, value, 'Assign', extra)
-    : template({ ...visit, effective: data }, value);
+    : evaluateTemplate({ ...visit, effective: data }, value);
   return isObject(found) ? found : {};
 }
 

@@ -8,7 +8,7 @@ import type { Services } from './services.ts';
 
 export interface ExecutionEnvironment {
   readonly services: Services;
-  readonly chance: RandomSource;
+  readonly randomSource: RandomSource;
   readonly record: (type: string, details: EventDetails, previousEventId: number) => number;
   readonly now: () => number;
   readonly startMs: number;

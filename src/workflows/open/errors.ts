@@ -15,8 +15,9 @@ export const raisedName = ({ error }: JsonObject): string =>
 export function raisedIn(value: Json): readonly JsonObject[] {
   if (Array.isArray(value)) return value.flatMap((one: Json) => raisedIn(one));
   if (!isObject(value)) return [];
-  const own = isObject(value.raise) && isObject(value.raise.error) ? [value.raise.error] : [];
-  return [...own, ...Object.values(value).flatMap(raisedIn)];
+  const raisedHere =
+    isObject(value.raise) && isObject(value.raise.error) ? [value.raise.error] : [];
+  return [...raisedHere, ...Object.values(value).flatMap(raisedIn)];
 }
 
 /** The names of the errors that a `catch` matches. A jq condition is not evaluated; it gets a separate error name. */

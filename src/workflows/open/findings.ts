@@ -34,8 +34,9 @@ export const unlimitedRetry = (name: string): Finding =>
 function eventTypes(value: Json): readonly string[] {
   if (Array.isArray(value)) return value.flatMap((one: Json) => eventTypes(one));
   if (!isObject(value)) return [];
-  const own = isObject(value.with) && typeof value.with.type === 'string' ? [value.with.type] : [];
-  return [...own, ...Object.values(value).flatMap(eventTypes)];
+  const types =
+    isObject(value.with) && typeof value.with.type === 'string' ? [value.with.type] : [];
+  return [...types, ...Object.values(value).flatMap(eventTypes)];
 }
 
 function unknownEvents(
@@ -108,7 +109,7 @@ const fixes: Readonly<Partial<Record<Finding['rule'], string>>> = {
 };
 
 /** Replaces a finding's fix with one for the Open Workflow format, which names no Amazon States Language field. */
-export function withOpenWorkflowFix(finding: Finding, own: readonly Finding[]): Finding {
-  if (own.some(({ what }) => what === finding.what)) return finding;
+export function withOpenWorkflowFix(finding: Finding, formatFindings: readonly Finding[]): Finding {
+  if (formatFindings.some(({ what }) => what === finding.what)) return finding;
   return { ...finding, fix: fixes[finding.rule] ?? workflowRules[finding.rule].fix };
 }

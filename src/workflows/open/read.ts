@@ -112,13 +112,17 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
       const next = target(task.then);
       const id = list[index] as string;
       const transition = next === null ? { End: true } : { Next: next };
-      const addNested = (value: Json | undefined, part: string, more: Partial<Block> = {}): Next =>
+      const addNested = (
+        value: Json | undefined,
+        part: string,
+        overrides: Partial<Block> = {},
+      ): Next =>
         addStates(tasksOf(value, `${taskLocation}.${part}`, reject), {
           location: `${taskLocation}.${part}`,
           after: next,
           isInner,
           states,
-          ...more,
+          ...overrides,
         });
       const nestedMachine = (value: Json | undefined, part: string): JsonObject => {
         const nested: Record<string, StateDefinition> = {};
@@ -174,13 +178,13 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           // A subscription that is meant to last forever needs no timeout.
           const isEndless = /^\W*false\W*$/.test(String(to.until));
           states[stateName] = taskState(isEndless ? 'open:listen' : 'open:listen.waitForTaskToken');
-          const each = task.foreach ?? (isObject(task.listen) ? task.listen.foreach : undefined);
-          if (!isObject(each) || each.do === undefined) break;
+          const forEach = task.foreach ?? (isObject(task.listen) ? task.listen.foreach : undefined);
+          if (!isObject(forEach) || forEach.do === undefined) break;
           // Its tasks run once for each event that was received.
           const loop = uniqueName(`each event of ${id}`, location);
           const { End: _, ...waiting } = states[stateName];
           states[stateName] = { ...waiting, Next: loop };
-          const processor = nestedMachine(each.do, 'foreach');
+          const processor = nestedMachine(forEach.do, 'foreach');
           states[loop] = {
             Type: 'Map',
             MaxConcurrency: 1,

@@ -5,17 +5,17 @@ import { durationOf } from './durations.ts';
 
 /** Resolves the retry policy of a `catch`: an inline object, or the name of a policy under `use.retries`. */
 export function policyOf(
-  given: Json | undefined,
+  policyOrName: Json | undefined,
   { use }: JsonObject,
   reject: (reason: string) => never,
 ): JsonObject | undefined {
-  if (typeof given !== 'string') return isObject(given) ? given : undefined;
+  if (typeof policyOrName !== 'string') return isObject(policyOrName) ? policyOrName : undefined;
   const policies = (isObject(use) && isObject(use.retries) && use.retries) || {};
-  const policy = policies[given];
+  const policy = policies[policyOrName];
   return isObject(policy)
     ? policy
     : reject(
-        `there is no policy "${given}" under use.retries${suggestion(given, Object.keys(policies))}`,
+        `there is no policy "${policyOrName}" under use.retries${suggestion(policyOrName, Object.keys(policies))}`,
       );
 }
 

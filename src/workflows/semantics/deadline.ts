@@ -30,12 +30,12 @@ export function outlastingStates(graph: Graph): ReadonlySet<Node> {
       visited.add(node);
       const arrival = arrivals.get(node) ?? startSeconds;
       const repeats = isRepeated || inLoop.has(node);
-      const own = node.wait ?? (node.waitsForWorker ? (node.timeout ?? {}) : undefined);
-      const seconds = own?.seconds ?? Number.POSITIVE_INFINITY;
+      const duration = node.wait ?? (node.waitsForWorker ? (node.timeout ?? {}) : undefined);
+      const seconds = duration?.seconds ?? Number.POSITIVE_INFINITY;
       if (
-        own !== undefined &&
+        duration !== undefined &&
         (arrival + seconds > limit ||
-          own.seconds === undefined ||
+          duration.seconds === undefined ||
           (repeats && node.wait !== undefined))
       )
         outlasting.add(node);

@@ -62,8 +62,8 @@ function matches(name: string, error: string | undefined): boolean {
 
 /** The delay before a retry after `count` earlier retries, without jitter. Step Functions rounds down to seconds. */
 export function backoffSeconds(retrier: Retrier, count: number): number {
-  const grown = retrier.intervalSeconds * retrier.backoffRate ** count;
-  return Math.floor(Math.min(grown, retrier.maxDelaySeconds));
+  const uncapped = retrier.intervalSeconds * retrier.backoffRate ** count;
+  return Math.floor(Math.min(uncapped, retrier.maxDelaySeconds));
 }
 
 /** Errors after which the caller cannot know whether the task took effect. */

@@ -125,9 +125,9 @@ function limitOf(holder: JsonObject, field: string): Limit | undefined {
 
 /** Parses a Retrier. A field that is missing or holds a placeholder gets its default value. */
 function retrierOf(retrier: JsonObject): Retrier {
-  const number = (field: string, otherwise: number): number => {
+  const number = (field: string, fallback: number): number => {
     const value = retrier[field];
-    return typeof value === 'number' ? value : otherwise;
+    return typeof value === 'number' ? value : fallback;
   };
   return {
     errors: retrier.ErrorEquals as readonly string[],
@@ -190,7 +190,7 @@ export function handlerLevels(node: Node): readonly Node[] {
 }
 
 /** Wildcards, and errors that a timer or the engine raises. */
-const notFromService: ReadonlySet<string> = new Set([
+const nonServiceErrors: ReadonlySet<string> = new Set([
   'States.ALL',
   'States.TaskFailed',
   'States.Timeout',
@@ -207,7 +207,7 @@ export function errorsOf(node: Node): readonly (string | undefined)[] {
   const classes = new Map<string, string>();
   for (const level of levels)
     for (const error of [...level.catchers, ...level.retriers].flatMap(({ errors }) => errors)) {
-      if (notFromService.has(error) || (level !== node && error.startsWith('States.'))) continue;
+      if (nonServiceErrors.has(error) || (level !== node && error.startsWith('States.'))) continue;
       const failure = { kind: 'task', error } as const;
       const handlers = levels.map(({ retriers, catchers }) => [
         handlerFor(retriers, failure),

@@ -17,7 +17,7 @@ const placeholderPattern = /\$\{[^}]*\}/g;
 
 export function resourceOf(text: string): Resource {
   // A placeholder can contain colons.
-  const arn = text.replace(placeholderPattern, (whole) => whole.replaceAll(':', '_'));
+  const arn = text.replace(placeholderPattern, (match) => match.replaceAll(':', '_'));
   if (/:activity:/.test(arn)) return { kind: 'activity' };
   const [, rest] = /^arn:[^:]*:states:[^:]*:[^:]*:(.+)$/.exec(arn) ?? [];
   if (rest !== undefined) {

@@ -179,8 +179,8 @@ function fail(context: Context, at: Thread, node: Node, failure: Failure): Threa
 /** The limits of Step Functions on concurrent Map iterations. */
 const maxConcurrency = { inline: 40, distributed: 10_000 };
 
-function fork(context: Context, at: Thread, node: Node, given: Items | undefined): Thread {
-  const items = given ?? { count: node.machines.length, concurrency: 0, tolerated: 0 };
+function fork(context: Context, at: Thread, node: Node, mapItems: Items | undefined): Thread {
+  const items = mapItems ?? { count: node.machines.length, concurrency: 0, tolerated: 0 };
   if (items.count === 0) return finish(context, at);
   const limit = maxConcurrency[node.isDistributed ? 'distributed' : 'inline'];
   const started =

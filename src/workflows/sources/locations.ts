@@ -21,15 +21,15 @@ export function stateLocator(text: string, file: string) {
   for (const key of /^\s*\{/.test(text) ? jsonKeys(text) : yamlKeys(text))
     keys.set(key.name, [...(keys.get(key.name) ?? []), key]);
   return (state: string | undefined, machine: string | undefined): SourceLocation => {
-    const own = (name: string) =>
+    const keysNamed = (name: string) =>
       (keys.get(name) ?? []).filter(({ path }) => machine === undefined || path.includes(machine));
     // A task with a duplicate name is qualified by its enclosing tasks, such as `order.charge`.
     const plain = (state ?? '').replace(/^each event of |( itself|'+)$/g, '');
     const parts = plain.split('.');
     const [key] = [
-      ...own(state ?? ''),
-      ...own(plain),
-      ...own(parts.at(-1) as string).filter(({ path }) =>
+      ...keysNamed(state ?? ''),
+      ...keysNamed(plain),
+      ...keysNamed(parts.at(-1) as string).filter(({ path }) =>
         parts.slice(0, -1).every((part) => path.includes(part)),
       ),
     ];
@@ -82,13 +82,13 @@ function jsonKeys(text: string): readonly Key[] {
 function yamlKeys(text: string): readonly Key[] {
   const found: Key[] = [];
   visit(parseDocument(text, { uniqueKeys: false, logLevel: 'silent' }), {
-    Pair(_, { key }, around) {
+    Pair(_, { key }, ancestors) {
       if (!isScalar(key)) return;
-      const path = around.flatMap((one) =>
+      const path = ancestors.flatMap((one) =>
         isPair(one) && isScalar(one.key) ? [String(one.key.value)] : [],
       );
-      const isTask = isSeq(around.at(-2)) && taskLists.includes(path.at(-1) ?? '');
-      if ((path.at(-1) === 'States' && isMap(around.at(-1))) || isTask)
+      const isTask = isSeq(ancestors.at(-2)) && taskLists.includes(path.at(-1) ?? '');
+      if ((path.at(-1) === 'States' && isMap(ancestors.at(-1))) || isTask)
         found.push({ name: String(key.value), offset: key.range?.[0] ?? 0, path });
     },
   });

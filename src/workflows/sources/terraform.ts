@@ -34,9 +34,9 @@ export function terraformDefinitions(value: JsonObject) {
   );
   return [...pending.flatMap(({ resources }) => objectsOf(resources)), ...stored]
     .filter(({ type, mode }) => type === 'aws_sfn_state_machine' && mode !== 'data')
-    .map(({ address, values: own }) => {
+    .map(({ address, values: resourceValues }) => {
       const name = String(address).replace(/[/\\#]/g, '_');
-      const definition = isObject(own) ? own.definition : undefined;
+      const definition = isObject(resourceValues) ? resourceValues.definition : undefined;
       return typeof definition === 'string'
         ? { name, definition }
         : { name, elsewhere: unknownUntilApply };

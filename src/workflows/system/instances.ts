@@ -34,14 +34,14 @@ export class Instances {
   constructor(graph: Graph, items: number) {
     this.#graph = graph;
     this.#items = items;
-    const taken = new Set([...reservedNames, ...Object.getOwnPropertyNames(Object.prototype)]);
+    const usedNames = new Set([...reservedNames, ...Object.getOwnPropertyNames(Object.prototype)]);
     const add = ({ nodes }: Machine, suffix: string): void => {
       for (const node of nodes) {
         const name = `${node.name}${suffix}`;
         const word = name.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, '-').replace(/^(?=[\d-]|$)/, 's');
         let key = word;
-        for (let number = 2; taken.has(key); number++) key = `${word}-${number}`;
-        taken.add(key);
+        for (let number = 2; usedNames.has(key); number++) key = `${word}-${number}`;
+        usedNames.add(key);
         this.all.push({ node, name, key });
         this.#byName.set(name, { node, name, key });
         for (const machine of node.machines)
@@ -53,8 +53,10 @@ export class Instances {
   }
 
   at({ state, indices }: Pick<Position, 'state' | 'indices'>): Instance {
-    const around = lineage(nodeOf(this.#graph, state)).slice(1);
-    const suffixes = around.map((node, level) => this.#suffix(node, indices.at(-1 - level) ?? 0));
+    const ancestors = lineage(nodeOf(this.#graph, state)).slice(1);
+    const suffixes = ancestors.map((node, level) =>
+      this.#suffix(node, indices.at(-1 - level) ?? 0),
+    );
     return this.#byName.get(`${state}${suffixes.join('')}`) as Instance;
   }
 
@@ -65,7 +67,8 @@ export class Instances {
 
 /** Splits an instance name into its state and its item suffix, such as ` of item 2`. */
 export function parseInstance(graph: Graph, name: string): readonly [Node, string] {
-  let own = name;
-  while (!graph.all.has(own) && / of item \d+$/.test(own)) own = own.replace(/ of item \d+$/, '');
-  return [nodeOf(graph, own), name.slice(own.length)];
+  let stateName = name;
+  while (!graph.all.has(stateName) && / of item \d+$/.test(stateName))
+    stateName = stateName.replace(/ of item \d+$/, '');
+  return [nodeOf(graph, stateName), name.slice(stateName.length)];
 }

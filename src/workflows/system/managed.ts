@@ -41,7 +41,7 @@ interface Enqueue {
 }
 
 /** A call that is lost in transit fails after this time, if the definition sets no limit. */
-const lostSeconds = 900;
+const lostCallSeconds = 900;
 
 const timerSuffixes = {
   wait: 'waits',
@@ -53,10 +53,12 @@ const deadlineTimer = 'time limit';
 
 /** The timers of a state's work. */
 function timersOf(node: Node): readonly (keyof typeof timerSuffixes)[] {
-  const own = (['wait', 'heartbeat', 'timeout'] as const).filter(
+  const configured = (['wait', 'heartbeat', 'timeout'] as const).filter(
     (timer) => node[timer] !== undefined,
   );
-  return own.length === 0 && node.type === 'Task' && !node.waitsForWorker ? ['lost'] : own;
+  return configured.length === 0 && node.type === 'Task' && !node.waitsForWorker
+    ? ['lost']
+    : configured;
 }
 
 const backoffName = (key: string, retrier: number): string => `${key}-again${retrier + 1} waits`;
@@ -78,7 +80,7 @@ export function managedProcess(driver: Driver): Process {
     { retries }: Pick<Thread, 'retries'>,
   ): number => calls[key] ?? retries.reduce((sum, count) => sum + count, 1) % 3;
 
-  const carryOut = (
+  const executeCommands = (
     enqueue: Enqueue,
     before: Context,
     { state: execution, commands }: Progress,
@@ -143,11 +145,11 @@ export function managedProcess(driver: Driver): Process {
     moveOf: (args: Args) => readonly [Parameters<Driver['apply']>[1], ThreadId] | undefined,
   ) => ({
     guard: (args: Args) => moveOf(args) !== undefined,
-    actions: enqueueActions((given) => {
-      const args = given as unknown as Args & { readonly enqueue: Enqueue };
+    actions: enqueueActions((untypedArgs) => {
+      const args = untypedArgs as unknown as Args & { readonly enqueue: Enqueue };
       const move = moveOf(args);
       if (move !== undefined)
-        carryOut(args.enqueue, args.context, driver.apply(args.context.execution, ...move));
+        executeCommands(args.enqueue, args.context, driver.apply(args.context.execution, ...move));
     }),
   });
   const failed = (error: string | undefined): WorkflowEvent => ({
@@ -187,7 +189,7 @@ export function managedProcess(driver: Driver): Process {
   for (const { node, key } of instances.all) {
     for (const one of timersOf(node)) {
       const name = `${key} ${timerSuffixes[one]}`;
-      delays[name] = one === 'lost' ? constant(lostSeconds * 1000) : driver.duration(node, one);
+      delays[name] = one === 'lost' ? constant(lostCallSeconds * 1000) : driver.duration(node, one);
       if (one !== 'lost' && driver.isLate(node, one)) suspects[name] = ['workflow'];
     }
     for (const [index, retrier] of node.retriers.entries())
@@ -214,7 +216,7 @@ export function managedProcess(driver: Driver): Process {
         running: {
           ...region,
           entry: enqueueActions(({ context, enqueue }) =>
-            carryOut(enqueue as Enqueue, context as Context, first),
+            executeCommands(enqueue as Enqueue, context as Context, first),
           ),
           on: {
             ...(region.on as object),

@@ -26,15 +26,15 @@ export function observerOf(graph: Graph, compensations: Compensations) {
     ];
     return node !== undefined && lineage(node).includes(scope) && items.endsWith(scopeItems);
   };
-  /** Whether `undo` compensates `task`. Inside a Map it applies to its own item only; outside, to every item. */
-  const reverses = (undo: string, task: string): boolean => {
-    const [[node, items], [undoNode, undoItems]] = [
+  /** Whether `compensation` compensates `task`. Inside a Map it applies to its own item only; outside, to every item. */
+  const reverses = (compensation: string, task: string): boolean => {
+    const [[node, items], [compensationNode, compensationItems]] = [
       parseInstance(graph, task),
-      parseInstance(graph, undo),
+      parseInstance(graph, compensation),
     ];
     return (
-      compensations.of.get(node)?.includes(undoNode) === true &&
-      (items.endsWith(undoItems) || undoItems.endsWith(items))
+      compensations.of.get(node)?.includes(compensationNode) === true &&
+      (items.endsWith(compensationItems) || compensationItems.endsWith(items))
     );
   };
 

@@ -43,8 +43,8 @@ export function mirrorOf(
   const isEntry = command.type === 'evaluate input' && command.retries === 0;
   if (!isEntry && command.type !== 'thread ended') return undefined;
   const node = nodeOf(driver.graph, command.state);
-  const around = lineage(node).slice(1).reverse();
-  if (around.some(({ type }, level) => type === 'Map' && command.thread[level] !== 0))
+  const ancestors = lineage(node).slice(1).reverse();
+  if (ancestors.some(({ type }, level) => type === 'Map' && command.thread[level] !== 0))
     return undefined;
   if (isEntry) return `enter ${keyOf(driver, node.name)}`;
   return `leave ${keyOf(driver, node.parent?.machines[node.branch]?.start as string)}`;

@@ -4,7 +4,7 @@ import type { Process } from '../../model/machine/process.ts';
 import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
 import { defineSystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
-import { compensationsOf, type Undoing } from '../checks/compensation-pairs.ts';
+import { type CompensationMap, compensationsOf } from '../checks/compensation-pairs.ts';
 import { isReadOnly } from '../checks/effects.ts';
 import type { MachineDefinition } from '../definition/types.ts';
 import { graphOf, isRetried, lineage, taskNodes } from '../semantics/graph.ts';
@@ -31,13 +31,13 @@ const end = { horizonMs: 400 * 24 * 3600 * 1000, endsAtRest: true };
 export function workflowSystem(
   definition: MachineDefinition,
   name: string,
-  given?: Undoing,
+  userPairs?: CompensationMap,
   engines: Readonly<Record<string, Engine>> = {},
 ) {
   const graph = graphOf(definition);
   const compensations = compensationsOf(
     graph,
-    new Map([...(given ?? [])].map(([task, undo]) => [task, [undo]])),
+    new Map([...(userPairs ?? [])].map(([task, compensation]) => [task, [compensation]])),
   );
   // Two Map items are needed if the failure of one can leave the other's effect uncompensated, or repeat it.
   const needsTwoItems = taskNodes(graph).some((task) =>
@@ -85,14 +85,14 @@ export function workflowSystem(
     },
     nodes: ({ engine, items, errors, silence, meanMs, retries, known }) => {
       const driver = new Driver({ ...graph, maxRetries: retries }, items);
-      const own = engines[engine];
+      const selectedEngine = engines[engine];
       const options = {
         errors,
         silence,
         meanMs,
-        deduplicates: known === 'yes' && own !== undefined,
+        deduplicates: known === 'yes' && selectedEngine !== undefined,
       };
-      if (own !== undefined) return own.nodes(driver, options) as never;
+      if (selectedEngine !== undefined) return selectedEngine.nodes(driver, options) as never;
       const services = driver.instances.all
         .filter(({ node }) => node.type === 'Task')
         .map((task) => [task.key, serviceOf(task, options)]);

@@ -10,7 +10,7 @@ import * as single from '../../../src/protocols/logs/raft/membership/single-serv
 import { duplicateRequestRules } from '../../../src/protocols/logs/raft/store/duplicate-requests.ts';
 import * as leases from '../../../src/protocols/logs/raft/store/leases.ts';
 import * as reads from '../../../src/protocols/logs/raft/store/read-index.ts';
-import { intercepted, machinesOf } from './operators.ts';
+import { interceptEffects, machinesOf } from './operators.ts';
 
 /** The machines to mutate, by the system that runs them. */
 const subjects: Readonly<Record<string, readonly string[]>> = {
@@ -47,8 +47,8 @@ const raftExtensions: Readonly<Record<string, readonly string[]>> = {
     leases.leaseReadActions(logOnly),
   ),
   'raft-members': namesIn(
-    admin.orderGuards,
-    admin.orderActions,
+    admin.adminGuards,
+    admin.adminActions,
     catchUp.catchUpGuards,
     catchUp.catchUpActions,
     joint.jointGuards,
@@ -84,16 +84,16 @@ function forcingActions(system: AnySystem, id: string, actions: object): readonl
   const forcing = new Set<string>();
   const spies = Object.entries(actions).map(([name, action]) => [
     name,
-    intercepted(action, (effect, enqueue) => {
+    interceptEffects(action, (effect, enqueue) => {
       if (effect.type === 'write' && effect.durability === 'forced') forcing.add(name);
       enqueue.emit(effect);
     }) ?? action,
   ]);
-  const watched = variant(system, 'watched', {
+  const instrumented = variant(system, 'watched', {
     provide: { [id]: { actions: Object.fromEntries(spies) } },
   });
   for (const scenario of Object.keys(system.scenarios ?? {}))
-    run(watched, {
+    run(instrumented, {
       seed: 1,
       scenario,
       horizonMs: id === 'server' || system.name.includes('orchestrator') ? 600 : 3000,

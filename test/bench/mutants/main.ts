@@ -38,7 +38,7 @@ export async function mutants(args: readonly string[]): Promise<void> {
   const { values } = parseArgs({ args: [...args], options: flags });
   if (values.freeze) return writeFileSync(frozenFile, `${generateMutants().join('\n')}\n`);
   const harmless = harmlessMutants();
-  const sample = selected(values.set, values.match)
+  const sample = selectMutants(values.set, values.match)
     .slice(Number(values.from))
     .slice(0, Number(values.sample ?? Infinity));
   const ids = sample.filter((id) => harmless.has(id) === (values.set === 'harmless'));
@@ -49,11 +49,14 @@ export async function mutants(args: readonly string[]): Promise<void> {
   const rows = new Map<string, Row[]>();
   for (const id of ids)
     for (const tool of values.tools.split(',') as Trial['tool'][]) {
-      const own: Row[] = [];
+      const trialRows: Row[] = [];
       // `check` takes no seed. A correct system must pass every seed, a mutant only a majority of them.
       for (const seed of tool === 'check' ? [1] : seeds) {
-        const kills = own.filter(isKill).length;
-        if (values.set !== 'correct' && 2 * Math.max(kills, own.length - kills) > seeds.length)
+        const kills = trialRows.filter(isKill).length;
+        if (
+          values.set !== 'correct' &&
+          2 * Math.max(kills, trialRows.length - kills) > seeds.length
+        )
           break;
         const row = await trials.run({
           id,
@@ -62,9 +65,9 @@ export async function mutants(args: readonly string[]): Promise<void> {
           budgetSeconds,
           ...(strategies && { strategies }),
         });
-        if (row !== undefined) own.push(row);
+        if (row !== undefined) trialRows.push(row);
       }
-      if (own.length > 0) rows.set(`${tool} ${id}`, own);
+      if (trialRows.length > 0) rows.set(`${tool} ${id}`, trialRows);
     }
   await trials.close();
   console.log(
@@ -74,7 +77,7 @@ export async function mutants(args: readonly string[]): Promise<void> {
 }
 
 /** In a fixed random order, so that every prefix is a sample. The `isolation` variants exist to show a violation. */
-function selected(set: string, match: string): readonly string[] {
+function selectMutants(set: string, match: string): readonly string[] {
   const frozen = linesOf(frozenFile);
   const correct = builtInSystems()
     .filter(({ kind, name }) => kind === 'system' && !name.endsWith('/isolation'))
@@ -95,21 +98,21 @@ const isKill = ({ result }: Row): boolean => result === 'killed';
 /** Runs trials in a thread, and appends each result to a file, from which an interrupted benchmark resumes. */
 class Trials {
   readonly #file: string;
-  readonly #known: Row[];
+  readonly #recorded: Row[];
   readonly #mayRun: boolean;
   #pool: Tinypool | undefined;
 
   constructor(file: string, mayRun: boolean) {
     this.#file = file;
     this.#mayRun = mayRun;
-    this.#known = existsSync(file) ? linesOf(file).map((line) => JSON.parse(line) as Row) : [];
+    this.#recorded = existsSync(file) ? linesOf(file).map((line) => JSON.parse(line) as Row) : [];
   }
 
   async run(trial: Trial): Promise<Row | undefined> {
     const keyOf = ({ id, tool, seed, strategies }: Trial) => [id, tool, seed, strategies].join();
-    const known = this.#known.findLast((row) => keyOf(row) === keyOf(trial));
-    const isFinal = known?.result !== 'timeout' || known.budgetSeconds >= trial.budgetSeconds;
-    const row = (known && isFinal) || !this.#mayRun ? known : await this.#measure(trial);
+    const recorded = this.#recorded.findLast((row) => keyOf(row) === keyOf(trial));
+    const isFinal = recorded?.result !== 'timeout' || recorded.budgetSeconds >= trial.budgetSeconds;
+    const row = (recorded && isFinal) || !this.#mayRun ? recorded : await this.#measure(trial);
     return row && isKill(row) && row.seconds > trial.budgetSeconds
       ? { ...row, result: 'timeout' }
       : row;
@@ -117,12 +120,12 @@ class Trials {
 
   async #measure(trial: Trial): Promise<Row> {
     const pool = await this.#warmPool();
-    const began = cpuSeconds();
+    const startSeconds = cpuSeconds();
     let watchdog: NodeJS.Timeout | undefined;
     // One run of a mutant can take minutes, for example in a message storm.
     const overrun = new Promise<undefined>((resolve) => {
       watchdog = setInterval(
-        () => cpuSeconds() - began > trial.budgetSeconds + 2 && resolve(undefined),
+        () => cpuSeconds() - startSeconds > trial.budgetSeconds + 2 && resolve(undefined),
         500,
       );
     });
@@ -130,7 +133,7 @@ class Trials {
       (error): Outcome => ({ result: 'survived', detail: `failed: ${error}` }),
     );
     const outcome = await Promise.race([running, overrun]);
-    const seconds = Math.round((cpuSeconds() - began) * 100) / 100;
+    const seconds = Math.round((cpuSeconds() - startSeconds) * 100) / 100;
     clearInterval(watchdog);
     if (outcome === undefined) await this.close();
     const row: Row = {
@@ -176,8 +179,8 @@ function report(
   const stale = new Set(all.filter(({ result }) => result === 'stale').map(({ id }) => id));
   for (const id of stale) console.log(`stale, the system no longer has this rule: ${id}`);
   const isKilled = (tool: string, id: string): boolean => {
-    const own = rows.get(`${tool} ${id}`) ?? [];
-    return 2 * own.filter(isKill).length > own.length;
+    const trialRows = rows.get(`${tool} ${id}`) ?? [];
+    return 2 * trialRows.filter(isKill).length > trialRows.length;
   };
   for (const tools of [['fuzz'], ['check'], ['fuzz', 'check']]) {
     const tried = ids.filter(

@@ -31,7 +31,9 @@ export function mutantSystem(id: string): AnySystem {
     true: () => ({ guards: { [rule]: () => true } }),
     false: () => ({ guards: { [rule]: () => false } }),
     dropped: () => ({ actions: { [rule]: assign({}) } }),
-    unforced: () => ({ actions: { [rule]: intercepted(original, unforced) ?? assign({}) } }),
+    unforced: () => ({
+      actions: { [rule]: interceptEffects(original, emitUnforced) ?? assign({}) },
+    }),
   }[operator];
   if (rules === undefined) throw new Error(`"${id}" has no known operator`);
   const mutant = variant(system, 'mutant', { provide: { [machine]: rules() as never } });
@@ -40,7 +42,7 @@ export function mutantSystem(id: string): AnySystem {
 }
 
 /** A forced write becomes unforced, and its completion event comes at once. */
-function unforced(effect: Effect, enqueue: Enqueue): void {
+function emitUnforced(effect: Effect, enqueue: Enqueue): void {
   if (effect.type !== 'write') {
     enqueue.emit(effect);
     return;
@@ -50,14 +52,20 @@ function unforced(effect: Effect, enqueue: Enqueue): void {
 }
 
 /** The action, with `handle` in place of emitting each effect. Undefined for an action that cannot emit. */
-export function intercepted(action: unknown, handle: (effect: Effect, enqueue: Enqueue) => void) {
+export function interceptEffects(
+  action: unknown,
+  handle: (effect: Effect, enqueue: Enqueue) => void,
+) {
   const { type, event, collect } = (action ?? {}) as Action;
   if (type !== 'xstate.emit' && collect === undefined) return undefined;
   return enqueueActions((args, params) => {
-    const emit = (given: Action['event']): void =>
-      handle(typeof given === 'function' ? given(args, params) : (given as Effect), args.enqueue);
+    const emit = (emitted: Action['event']): void =>
+      handle(
+        typeof emitted === 'function' ? emitted(args, params) : (emitted as Effect),
+        args.enqueue,
+      );
     if (collect === undefined) return emit(event);
-    const enqueue = (other: never): void => args.enqueue(intercepted(other, handle) ?? other);
+    const enqueue = (other: never): void => args.enqueue(interceptEffects(other, handle) ?? other);
     collect({ ...args, enqueue: Object.assign(enqueue, args.enqueue, { emit }) }, params);
   });
 }

@@ -44,7 +44,7 @@ export async function runTrial(trial: Trial): Promise<Outcome> {
     return { result: 'stale', detail: String(error) };
   }
   try {
-    return trial.tool === 'fuzz' ? fuzzed(system, trial) : await checked(trial);
+    return trial.tool === 'fuzz' ? runFuzz(system, trial) : await checked(trial);
   } catch (error) {
     // The mutant throws even without faults, which `fuzz` reports before its first generated run.
     if (trial.tool === 'fuzz') return { result: 'killed', detail: String(error).slice(0, 100) };
@@ -53,7 +53,7 @@ export async function runTrial(trial: Trial): Promise<Outcome> {
 }
 
 /** `fuzz` with default settings, up to its first failing run, which is not shrunk. */
-function fuzzed(system: AnySystem, { seed, budgetSeconds, strategies }: Trial): Outcome {
+function runFuzz(system: AnySystem, { seed, budgetSeconds, strategies }: Trial): Outcome {
   const deadline = cpuSeconds() + budgetSeconds;
   const options = strategies === undefined ? { seed } : { seed, strategies };
   const campaign = new Campaign(system, options);

@@ -37,9 +37,9 @@ const bugs: Readonly<Record<string, readonly Bug[]>> = {
   'three-phase-commit': threePhase.bugs,
   'three-phase-commit/quorum': quorum.bugs,
   'three-phase-commit/enhanced': enhanced.bugs,
-  'paxos-commit': [...paxosCommit.bugs, ...paxosCommit.rareBugs, ...paxosCommit.bugsOfThreeBallots],
+  'paxos-commit': [...paxosCommit.bugs, ...paxosCommit.rareBugs, ...paxosCommit.threeBallotBugs],
   paxos: [...paxos.bugs, ...paxos.bugsUnderLoss],
-  'multi-paxos': [...multiPaxos.bugs, multiPaxos.halfQuorums, multiPaxos.catchUpLeftOut],
+  'multi-paxos': [...multiPaxos.bugs, multiPaxos.halfQuorums, multiPaxos.noCatchUp],
   'kv-multi-paxos': Object.entries(storeBugs).map(([name, variation]) => ({
     name,
     variation: variation as Variation,
@@ -57,8 +57,8 @@ const bugs: Readonly<Record<string, readonly Bug[]>> = {
 };
 
 export const zoo: ReadonlyMap<string, () => AnySystem> = new Map(
-  Object.entries(bugs).flatMap(([system, own]) =>
-    own.map(({ name, variation }) => [
+  Object.entries(bugs).flatMap(([system, systemBugs]) =>
+    systemBugs.map(({ name, variation }) => [
       `${system} zoo ${name}`,
       () => variant(builtInSystem(system) as AnySystem, name, variation),
     ]),

@@ -4,7 +4,7 @@ import { fuzz } from 'counterpoint/fuzzing';
 import { multiPaxos, multiPaxosOverSet } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
 import { describeFoundByFuzzer } from '../found-by-fuzzer.ts';
-import { bugs, catchUpLeftOut, halfQuorums } from '../multi-paxos-bugs.ts';
+import { bugs, halfQuorums, noCatchUp } from '../multi-paxos-bugs.ts';
 
 const system = multiPaxos as AnySystem;
 const checked = multiPaxosOverSet as AnySystem;
@@ -30,8 +30,8 @@ describeFoundByFuzzer('multi-paxos', [
   },
 ]);
 
-test(catchUpLeftOut.mutation, () => {
-  const { name, variation, parameters, breaks } = catchUpLeftOut;
+test(noCatchUp.mutation, () => {
+  const { name, variation, parameters, breaks } = noCatchUp;
   const broken = variant(system, name, variation) as AnySystem;
   const [found] = fuzz(broken, { runs: 10, parameters }).violations;
   expect(breaks).toContain(found?.property);

@@ -2,11 +2,11 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { functionHost } from '../../../src/code/functions/host.ts';
 import type { WorkflowSamples } from '../../../src/code/index.ts';
-import { analysed, deploymentOf, moduleWith, verdictOf } from '../durable.ts';
+import { analyseWorkflow, deploymentOf, moduleWith, verdictOf } from '../durable.ts';
 
 const orders = functionHost(fileURLToPath(new URL('orders.ts', import.meta.url)));
-const ofBody = (body: string, samples?: WorkflowSamples, top = '') =>
-  analysed(
+const analyseBody = (body: string, samples?: WorkflowSamples, top = '') =>
+  analyseWorkflow(
     functionHost(moduleWith(`${top}\nexport async function w(s) {\n${body}\n}`)),
     'w',
     samples,
@@ -15,7 +15,7 @@ const ofBody = (body: string, samples?: WorkflowSamples, top = '') =>
 describe('compensation', () => {
   test('a call that loses a race can still take effect', async () => {
     const samples = { input: ['pen'], errors: { reserve: [], charge: [], release: [] } };
-    const result = await analysed(orders, 'hasty', samples);
+    const result = await analyseWorkflow(orders, 'hasty', samples);
     expect(verdictOf(result)).toBe('missing-compensation:charge');
     expect(result.answer.findings[0]?.story.join('\n')).toMatch(
       /charge\("pen"\) takes effect.*\n.*100 ms fires/,
@@ -23,25 +23,25 @@ describe('compensation', () => {
   });
 
   test('holds if each compensation is registered before its call', async () =>
-    expect(verdictOf(await analysed(orders, 'careful', { input: ['pen'] }))).toBe('holds'));
+    expect(verdictOf(await analyseWorkflow(orders, 'careful', { input: ['pen'] }))).toBe('holds'));
 
   test('pairs the methods of a nested service', async () => {
     const body =
       'await s.payments.charge(); try { await s.mail(); } catch { await s.payments.refund(); }';
-    expect(verdictOf(await ofBody(body))).toBe('missing-compensation:payments.charge');
+    expect(verdictOf(await analyseBody(body))).toBe('missing-compensation:payments.charge');
   });
 });
 
 test('a retry after a timeout can duplicate an effect', async () => {
   const body = 'await s.bill().catch(() => s.bill());';
-  expect(verdictOf(await ofBody(body))).toBe('duplicate-effect:bill');
-  expect(verdictOf(await ofBody(body, { idempotent: ['bill'] }))).toBe('holds');
+  expect(verdictOf(await analyseBody(body))).toBe('duplicate-effect:bill');
+  expect(verdictOf(await analyseBody(body, { idempotent: ['bill'] }))).toBe('holds');
 });
 
 test('an error sample is an instance of the class with its name', async () => {
   class Declined extends Error {}
   const body = 'try { await s.bill(); } catch (e) { if (e instanceof Declined) return null.x; }';
-  const { answer } = await ofBody(
+  const { answer } = await analyseBody(
     body,
     { errors: { bill: [new Declined('no')] } },
     'class Declined extends Error {}',
@@ -50,13 +50,13 @@ test('an error sample is an instance of the class with its name', async () => {
 });
 
 test('a promise that nothing resolves is a deadlock', async () =>
-  expect(verdictOf(await ofBody('await s.a(); await new Promise(() => {});'))).toMatch(
+  expect(verdictOf(await analyseBody('await s.a(); await new Promise(() => {});'))).toMatch(
     /^deadlock/,
   ));
 
 test('a timer cannot overtake a shorter one, but a later one can be late', async () => {
   const first = (other: string) =>
-    ofBody(`return Promise.race([s.sleep(100).then(() => 'slow'), ${other}]);`, {
+    analyseBody(`return Promise.race([s.sleep(100).then(() => 'slow'), ${other}]);`, {
       maxFailures: 0,
       invariants: { fast: ({ result }) => result !== 'slow' },
     });
@@ -78,7 +78,7 @@ describe('nondeterminism is reported although the workflow catches the error', (
     ['(await import("node:os")).hostname()', 'calls os.hostname()'],
   ])('%s', async (code, subject) => {
     const top = 'import fs, { readFileSync } from "node:fs";';
-    const { answer } = await ofBody(`try { s.log(${code}); } catch {}`, {}, top);
+    const { answer } = await analyseBody(`try { s.log(${code}); } catch {}`, {}, top);
     expect(answer.findings).toMatchObject([
       { rule: 'nondeterminism', what: `the workflow ${subject} (workflow.ts:3)` },
     ]);
@@ -94,7 +94,7 @@ test('the variables of a module start afresh in each execution', async () => {
   const body =
     'globalThis.n = (globalThis.n ?? 0) + ++n; await s.a(); await s.a(); return globalThis.n;';
   const invariants = { one: ({ result = 1 }) => result === 1 };
-  expect(verdictOf(await ofBody(body, { invariants }, 'let n = 0;'))).toBe('holds');
+  expect(verdictOf(await analyseBody(body, { invariants }, 'let n = 0;'))).toBe('holds');
 });
 
 describe('the verdict is unknown, with the reason', () => {
@@ -109,19 +109,19 @@ describe('the verdict is unknown, with the reason', () => {
     ['await s.a().then((x) => x.y.z);', /add outputs\.a /],
     ['const f = async () => await s.a(); if (await f()) return;', /add outputs\.a /],
   ])('%s', async (body, reason) => {
-    const result = await ofBody(body, { bounds: { states: 300 }, maxFailures: 0 });
+    const result = await analyseBody(body, { bounds: { states: 300 }, maxFailures: 0 });
     expect(verdictOf(result)).toBe('unknown');
     expect(result.answer.gaps.join()).toMatch(reason);
   });
 
   test('without an input', async () =>
-    expect((await analysed(orders, 'careful')).answer.gaps).toEqual([
+    expect((await analyseWorkflow(orders, 'careful')).answer.gaps).toEqual([
       'careful has parameters; add input to the samples',
     ]));
 });
 
 test('a misspelt name in the samples is rejected', () =>
-  expect(analysed(orders, 'careful', { outputs: { chrage: [1] } })).rejects.toThrow(
+  expect(analyseWorkflow(orders, 'careful', { outputs: { chrage: [1] } })).rejects.toThrow(
     /did you mean "charge"/,
   ));
 

@@ -7,16 +7,20 @@ import type { State } from '../../../src/code/durable/state.ts';
 import { functionHost } from '../../../src/code/functions/host.ts';
 import type { ProgramState, StepEvent } from '../../../src/code/program.ts';
 import { deepSized } from '../../sizes.ts';
-import { moduleWith, resolved } from '../durable.ts';
+import { moduleWith, resolveWorkflowSamples } from '../durable.ts';
 import { NativeExecution, type Response, randomWorkflows } from './programs.ts';
 
 const outputs = { a: [0, 1], b: [0, 1], c: [0, 1] };
 const sources = randomWorkflows(deepSized(3000, 200), 43);
 
-async function programs(options: object) {
+async function loadPrograms(options: object) {
   const module = sources.map((source, index) => `export const w${index} = ${source};`).join('\n');
   const host = functionHost(moduleWith(module));
-  const samples = await resolved({ outputs, idempotent: ['a', 'b', 'c'], ...options });
+  const samples = await resolveWorkflowSamples({
+    outputs,
+    idempotent: ['a', 'b', 'c'],
+    ...options,
+  });
   return sources.map((source, index) => ({
     source,
     samples,
@@ -44,14 +48,14 @@ function observed(state: ProgramState): unknown {
   ]);
 }
 
-const observedNatively = ({ end, pending }: NativeExecution): unknown =>
+const nativeOutcome = ({ end, pending }: NativeExecution): unknown =>
   end ?? [...pending.values()].map(({ id, input }) => [id, input]);
 
 const started = (state: ProgramState | undefined) => state?.steps()[0]?.next() as ProgramState;
 
 test('every native execution, with real deadlines for its timers, is a path of the search', async () => {
   const ends = new Set<string>();
-  for (const { source, program } of await programs({
+  for (const { source, program } of await loadPrograms({
     maxFailures: 99,
     maxEvents: 999,
     maxConcurrency: 99,
@@ -62,7 +66,7 @@ test('every native execution, with real deadlines for its timers, is a path of t
       await native.start(source);
       let state = started(program.starts()[0]?.state);
       while (native.end === undefined) {
-        expect(observed(state), source).toEqual(observedNatively(native));
+        expect(observed(state), source).toEqual(nativeOutcome(native));
         const all = [...native.pending.values()];
         const [timer] = all
           .filter(({ dueMs }) => dueMs !== undefined)
@@ -104,7 +108,7 @@ test('every counterexample reproduces on native promises', async () => {
     'no timeout': /^completed .*timeout/,
   };
   const subjects = new Set<string>();
-  for (const { source, program, samples } of await programs({
+  for (const { source, program, samples } of await loadPrograms({
     invariants,
     bounds: { states: 200 },
   }))

@@ -28,8 +28,14 @@ const [careful, parcels, parent] = ['careful', 'parcels', 'parent'].map((name) =
   asyncWorkflow(file, name),
 ) as [Workflow, Workflow, Workflow];
 const engines = ['central', 'raft', 'paxos', '2pc', '3pc'] as const;
-const once: ServiceOptions = { time: exponential(20), effects: 'once', concurrency: 4 };
-const shop = { reserve: once, release: once, charge: once, refund: once, ship: once };
+const idempotent: ServiceOptions = { time: exponential(20), effects: 'once', concurrency: 4 };
+const shop = {
+  reserve: idempotent,
+  release: idempotent,
+  charge: idempotent,
+  refund: idempotent,
+  ship: idempotent,
+};
 
 interface Case {
   readonly engine?: (typeof engines)[number];
@@ -100,10 +106,10 @@ function runOf(input: Case, seed = 1, crashAtMs?: number) {
   return metrics.marks;
 }
 
-const carriers = { post: once, courier: once, ship: once };
+const carriers = { post: idempotent, courier: idempotent, ship: idempotent };
 const isShipped: Case['claim'] = (response, effects) =>
   String(effects('ship')) ===
-  String((response as string[]).map((by, parcel) => `${parcel} by ${by}`));
+  String((response as string[]).map((carrier, parcel) => `${parcel} by ${carrier}`));
 
 describe.each(engines)('on the orchestrator %s', (engine) => {
   test('a race has the same winner after a crash, and each step takes effect once', () => {
@@ -126,7 +132,7 @@ describe.each(engines)('on the orchestrator %s', (engine) => {
       engine,
       services: {
         ...shop,
-        charge: { ...once, script: ['fail', 'reply'] },
+        charge: { ...idempotent, script: ['fail', 'reply'] },
         ship: { time: constant(900) },
       },
       workflows: { order: careful },
@@ -176,7 +182,7 @@ test('a function in place of its file, a wrong name and an unknown service are r
   expect(() => asyncWorkflow(file, 'carefull')).toThrow(
     /exports no function "carefull"; did you mean "careful"/,
   );
-  expect(() => runOf({ services: { ship: once }, workflows: { order: careful } })).toThrow(
+  expect(() => runOf({ services: { ship: idempotent }, workflows: { order: careful } })).toThrow(
     /no service "reserve"/,
   );
 });

@@ -92,12 +92,12 @@ export class NativeExecution {
     await this.#turn(() => request?.settle(response));
   }
 
-  async #turn(act: () => void): Promise<void> {
+  async #turn(action: () => void): Promise<void> {
     const onUnhandled = (): void => {
       this.end = 'unhandled rejection';
     };
     process.on('unhandledRejection', onUnhandled);
-    act();
+    action();
     await nextTurn();
     process.off('unhandledRejection', onUnhandled);
   }

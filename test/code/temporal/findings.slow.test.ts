@@ -5,7 +5,13 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { WorkflowSamples } from '../../../src/code/index.ts';
 import { temporalHost } from '../../../src/code/temporal/host.ts';
-import { analysed, deploymentOf, moduleWith, temporalProject, verdictOf } from '../durable.ts';
+import {
+  analyseWorkflow,
+  deploymentOf,
+  moduleWith,
+  temporalProject,
+  verdictOf,
+} from '../durable.ts';
 import { findings } from './expected.ts';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
@@ -13,12 +19,12 @@ const host = temporalHost(pathOf('workflows.ts'));
 const edgeCases = temporalHost(pathOf('edge-cases.ts'));
 
 test.each(findings)('$name has the defect $rule', async ({ name, rule, samples }) => {
-  const { answer } = await analysed(host, name, samples);
+  const { answer } = await analyseWorkflow(host, name, samples);
   expect([...new Set(answer.findings.map((finding) => finding.rule))]).toEqual([rule]);
 });
 
 test('fickleTrip needs both signals in one workflow task', async () => {
-  const { counterexamples } = await analysed(host, 'fickleTrip', findings[0]?.samples);
+  const { counterexamples } = await analyseWorkflow(host, 'fickleTrip', findings[0]?.samples);
   expect(counterexamples[0]?.events).toMatchObject([
     { type: 'task' },
     { name: 'join', buffered: true },
@@ -55,7 +61,7 @@ test.each<[string, WorkflowSamples]>([
     },
   ],
 ])('%s holds with %j', async (name, samples) =>
-  expect(verdictOf(await analysed(host, name, samples))).toBe('holds'),
+  expect(verdictOf(await analyseWorkflow(host, name, samples))).toBe('holds'),
 );
 
 /** The results with which the workflow can complete. */
@@ -66,7 +72,11 @@ async function resultsOf(name: string, samples: WorkflowSamples = {}): Promise<u
   };
   expect(
     verdictOf(
-      await analysed(edgeCases, name, { cancellation: false, ...samples, invariants: collect }),
+      await analyseWorkflow(edgeCases, name, {
+        cancellation: false,
+        ...samples,
+        invariants: collect,
+      }),
     ),
   ).toBe('holds');
   return [...results].sort();
@@ -105,7 +115,9 @@ test.each([
 ])('the child of %s follows its parent close policy', async (name, verdict) => {
   const invariants: WorkflowSamples['invariants'] = { idle: (_, { work }) => work === 0 };
   expect(
-    verdictOf(await analysed(edgeCases, name, { effects: ['work'], maxFailures: 0, invariants })),
+    verdictOf(
+      await analyseWorkflow(edgeCases, name, { effects: ['work'], maxFailures: 0, invariants }),
+    ),
   ).toBe(verdict);
 });
 
@@ -122,19 +134,21 @@ describe('the verdict is unknown, with the reason', () => {
     ['nexus', /not supported: Nexus/],
     ['retriedChild', /not supported: child workflows with a retry policy/],
   ])('%s', async (name, reason) => {
-    const result = await analysed(edgeCases, name, { maxFailures: 0 });
+    const result = await analyseWorkflow(edgeCases, name, { maxFailures: 0 });
     expect(verdictOf(result)).toBe('unknown');
     expect(result.answer.gaps.join()).toMatch(reason);
   });
 
   test('unless the samples say how many signals arrive', async () =>
     expect(
-      verdictOf(await analysed(edgeCases, 'threeApprovals', { bounds: { events: { tick: 3 } } })),
+      verdictOf(
+        await analyseWorkflow(edgeCases, 'threeApprovals', { bounds: { events: { tick: 3 } } }),
+      ),
     ).toBe('holds'));
 });
 
 test('a defect beyond the bound of states is found in the executions with fewer faults', async () => {
-  const { answer } = await analysed(edgeCases, 'longChain', {
+  const { answer } = await analyseWorkflow(edgeCases, 'longChain', {
     cancellation: false,
     bounds: { states: 800 },
   });

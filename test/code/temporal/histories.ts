@@ -5,7 +5,7 @@ import type { Move } from '../../../src/code/durable/operations.ts';
 import { initialState } from '../../../src/code/durable/program.ts';
 import type { Command, Job } from '../../../src/code/durable/protocol.ts';
 import { type Execution, keyOf, nextTask, type State } from '../../../src/code/durable/state.ts';
-import { futureOf, stateAfter } from '../../../src/code/durable/steps.ts';
+import { nextSteps, stateAfter } from '../../../src/code/durable/steps.ts';
 import type { Untyped } from './server.ts';
 
 export interface RecordedTask {
@@ -68,9 +68,9 @@ function recordedTasks(events: readonly Untyped[]): readonly RecordedTask[] {
     const [type, body] = typeOf(event);
     const task = tasks.at(-1) ?? { jobs: [], commands: [] };
     const id = ids.get(String(body.scheduledEventId ?? body.initiatedEventId)) ?? '';
-    const begin = (own: string, detail = ''): void => {
-      ids.set(String(event.eventId), own);
-      task.commands.push(`${own}${detail}`);
+    const addCommand = (commandId: string, detail = ''): void => {
+      ids.set(String(event.eventId), commandId);
+      task.commands.push(`${commandId}${detail}`);
     };
     const [, status] =
       /^(?:ActivityTask|ChildWorkflowExecution)(Completed|Failed|TimedOut|Canceled)$/.exec(type) ??
@@ -88,21 +88,21 @@ function recordedTasks(events: readonly Untyped[]): readonly RecordedTask[] {
       jobs = [];
     } else if (type === 'ActivityTaskScheduled') {
       const { name } = body.activityType;
-      begin(`activity ${body.activityId}`, ` ${name} ${JSON.stringify(decode(body.input))}`);
+      addCommand(`activity ${body.activityId}`, ` ${name} ${JSON.stringify(decode(body.input))}`);
       if (name === 'upload') waiting.add(`activity ${body.activityId}`);
     } else if (type === 'ActivityTaskCancelRequested') {
       task.commands.push(`cancel ${id}`);
       if (!waiting.has(id)) hidden.add(id);
     } else if (type === 'StartChildWorkflowExecutionInitiated')
-      begin(
+      addCommand(
         `child ${++counts.child}`,
         ` ${body.workflowType.name} ${JSON.stringify(decode(body.input))}`,
       );
     else if (type === 'RequestCancelExternalWorkflowExecutionInitiated')
       task.commands.push(`cancel child ${counts.child}`);
     else if (type === 'SignalExternalWorkflowExecutionInitiated')
-      begin(`signal ${++counts.signal}`);
-    else if (type === 'TimerStarted') begin(`timer ${body.timerId}`);
+      addCommand(`signal ${++counts.signal}`);
+    else if (type === 'TimerStarted') addCommand(`timer ${body.timerId}`);
     else if (type === 'TimerCanceled') task.commands.push(`cancel timer ${body.timerId}`);
     else if (type === 'TimerFired') jobs.push(`timer ${body.timerId} completed`);
     else if (type === 'ChildWorkflowExecutionStarted') jobs.push(`${id} started`);
@@ -144,7 +144,7 @@ function commandText(command: Command): string {
 /**
  * Whether, for each kind of job, `jobs` is a prefix of the recorded ones. The model predicts the order between kinds.
  */
-function isBeginning(jobs: readonly Job[], recorded: readonly string[]): boolean {
+function isPrefix(jobs: readonly Job[], recorded: readonly string[]): boolean {
   const kindOf = (text: string): string => /^(signal|update):/.exec(text)?.[1] ?? 'other';
   return ['signal', 'update', 'other'].every((kind) => {
     const expected = recorded.filter((text) => kindOf(text) === kind);
@@ -155,7 +155,7 @@ function isBeginning(jobs: readonly Job[], recorded: readonly string[]): boolean
   });
 }
 
-function agrees({ executions }: State, recording: Recording): boolean {
+function matchesRecording({ executions }: State, recording: Recording): boolean {
   return Object.entries(executions).every(([id, { history, buffer }]) => {
     const recorded = recording.get(`${id} ${JSON.stringify(history.start.args)}`) ?? [];
     const tasks = tasksOf(history);
@@ -163,11 +163,11 @@ function agrees({ executions }: State, recording: Recording): boolean {
       const { jobs = [], commands } = recorded[index] ?? {};
       return (
         task.jobs.length === jobs.length &&
-        isBeginning(task.jobs, jobs) &&
+        isPrefix(task.jobs, jobs) &&
         String(result.commands.map(commandText)) === String(commands)
       );
     });
-    return isSame && isBeginning(buffer, recorded[tasks.length]?.jobs ?? []);
+    return isSame && isPrefix(buffer, recorded[tasks.length]?.jobs ?? []);
   });
 }
 
@@ -178,21 +178,21 @@ export function isPath(model: Model, name: string, recording: Recording): boolea
   const isRecordedTask = (state: State, id: string): boolean => {
     const execution = state.executions[id] as Execution;
     const history = model.extend(execution.history, nextTask(execution, state));
-    return agrees({ ...state, executions: { [id]: { history, buffer: [] } } }, recording);
+    return matchesRecording({ ...state, executions: { [id]: { history, buffer: [] } } }, recording);
   };
   const follow = (state: State, tasksLeft: number): boolean => {
-    if (observed.has(keyOf(state)) || !agrees(state, recording)) return false;
+    if (observed.has(keyOf(state)) || !matchesRecording(state, recording)) return false;
     observed.add(keyOf(state));
-    const { moves } = futureOf(model, state);
+    const { moves } = nextSteps(model, state);
     // Immediate delivery is equivalent to a buffered event followed by a task, so it need not be tried.
-    const possible = moves.filter(({ event, notifies }) =>
+    const candidates = moves.filter(({ event, notifies }) =>
       event.type === 'task'
         ? isRecordedTask(state, String(event.id))
         : event.type !== 'effect' && (event.buffered || notifies === undefined),
     );
     const after = (move: Move): boolean =>
       follow(stateAfter(model, state, move), tasksLeft - Number(move.event.type === 'task'));
-    return tasksLeft === 0 || possible.some(after);
+    return tasksLeft === 0 || candidates.some(after);
   };
   return follow(initialState(name, []), [...recording.values()].flat().length);
 }

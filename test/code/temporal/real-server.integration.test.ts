@@ -9,10 +9,15 @@ import type { StepEvent } from '../../../src/code/program.ts';
 import { temporalHost } from '../../../src/code/temporal/host.ts';
 import { hasTool, temporalPackages } from '../../prerequisites.ts';
 import { deepSized } from '../../sizes.ts';
-import { analysed, deploymentOf, resolved, temporalProject } from '../durable.ts';
+import {
+  analyseWorkflow,
+  deploymentOf,
+  resolveWorkflowSamples,
+  temporalProject,
+} from '../durable.ts';
 import { findings, versionNames } from './expected.ts';
 import { isPath, type Recording, record, typeOf } from './histories.ts';
-import { type Attempt, type Server, startServer, type Untyped, until } from './server.ts';
+import { type Attempt, pollUntil, type Server, startServer, type Untyped } from './server.ts';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
@@ -45,23 +50,23 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     const name = Object.keys(actions)[index % Object.keys(actions).length] as string;
     const id = `random-${index}`;
     const handle = await start(name, id, 'random');
-    const act = async (action: string): Promise<void> => {
-      const [isTaken, delayMs, amount] = [
+    const maybePerform = async (action: string): Promise<void> => {
+      const [isPerformed, delayMs, amount] = [
         random() < 0.6,
         random() ** 2 * 600,
         1 + Math.floor(random() * 2),
       ];
-      if (!isTaken) return;
+      if (!isPerformed) return;
       await scheduler.wait(delayMs);
       if (action === 'cancel') await handle.cancel();
       else if (action === 'add') await handle.executeUpdate('add', { args: [amount] });
       else await handle.signal(action);
     };
     // The execution may have ended before.
-    await Promise.allSettled(actions[name]?.map(act) ?? []);
+    await Promise.allSettled(actions[name]?.map(maybePerform) ?? []);
     // On a busy machine an execution can stall. Its history so far must be a path, too.
     let polls = 0;
-    await until(`the end of ${id}`, async () => {
+    await pollUntil(`the end of ${id}`, async () => {
       if (name === 'fickleTrip' || name === 'impatient')
         await handle.signal('join').catch(() => {});
       const { status } = await handle.describe();
@@ -73,9 +78,9 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
   test('random histories are paths of the search, with the newest and the oldest SDK', async () => {
     const stop = await server.startWorker('random', async (attempt) => {
       const random = seedrandom(JSON.stringify(attempt));
-      const [fate, delayMs] = [random(), random() ** 3 * 400];
-      await scheduler.wait(attempt.name === 'charge' && fate > 0.8 ? 4500 : delayMs);
-      if (fate < 0.25) throw server.failure(fate < 0.15);
+      const [roll, delayMs] = [random(), random() ** 3 * 400];
+      await scheduler.wait(attempt.name === 'charge' && roll > 0.8 ? 4500 : delayMs);
+      if (roll < 0.25) throw server.failure(roll < 0.15);
       return 'ok';
     });
     const executions: [string, Recording][] = [];
@@ -86,7 +91,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     };
     await Promise.all(Array.from({ length: 10 }, client)).finally(stop);
 
-    const samples = await resolved({
+    const samples = await resolveWorkflowSamples({
       outputs: { lookUp: ['ok'], upload: ['ok'] },
       events: { add: [1, 2] },
       bounds: { events: { join: 1000, add: 2 } },
@@ -99,9 +104,9 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     );
     for (const path of [pathOf('workflows.ts'), oldest]) {
       const model = modelOf(temporalHost(path), samples);
-      const strays = executions.filter(([name, recording]) => !isPath(model, name, recording));
+      const unmatched = executions.filter(([name, recording]) => !isPath(model, name, recording));
       expect(
-        strays.map(([name, recording]) => JSON.stringify([name, ...recording])),
+        unmatched.map(([name, recording]) => JSON.stringify([name, ...recording])),
         path,
       ).toEqual([]);
     }
@@ -135,7 +140,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     const handle = await start(name, id, id);
     const history = async (): Promise<[string, Untyped][]> =>
       (await handle.fetchHistory()).events.map(typeOf);
-    const tasksDone = async (): Promise<number> =>
+    const countCompletedTasks = async (): Promise<number> =>
       (await history()).filter(([type]) => /^WorkflowTask(Completed|Failed)$/.test(type)).length;
     let stop: (() => Promise<void>) | undefined;
     for (const event of events) {
@@ -144,10 +149,10 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
         await stop?.();
         stop = undefined;
       }
-      const before = await tasksDone();
+      const before = await countCompletedTasks();
       const isActivity = String(event.id).startsWith('activity');
       const attempt = isActivity
-        ? await until(`${event.id}`, () =>
+        ? await pollUntil(`${event.id}`, () =>
             attempts.find(
               (attempt) => `activity ${attempt.id}` === event.id && !ended.has(attempt),
             ),
@@ -170,7 +175,10 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
             isOver ? resolve(undefined) : attempts.push({ ...one, resolve, reject }),
           ),
       );
-      await until(`the task after ${event.type}`, async () => (await tasksDone()) > before);
+      await pollUntil(
+        `the task after ${event.type}`,
+        async () => (await countCompletedTasks()) > before,
+      );
     }
     const result = { history: await history(), description: await handle.describe() };
     await handle.terminate().catch(() => {});
@@ -184,7 +192,11 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
   }
 
   test.each(findings)('$rule of $name reproduces', async ({ name, rule, samples, real }) => {
-    const { counterexamples } = await analysed(temporalHost(pathOf('workflows.ts')), name, samples);
+    const { counterexamples } = await analyseWorkflow(
+      temporalHost(pathOf('workflows.ts')),
+      name,
+      samples,
+    );
     const { events = [] } = counterexamples.find(({ defect }) => defect.rule === rule) ?? {};
     const { history, description, effects } = await reproduce(
       `${rule}-${name}`,
@@ -192,15 +204,15 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
       events,
       samples.outputs,
     );
-    const bodies = (requested: string) =>
+    const attributesOf = (requested: string) =>
       history.filter(([type]) => type === requested).map(([, body]) => body);
-    const [completed] = bodies('WorkflowExecutionCompleted');
+    const [completed] = attributesOf('WorkflowExecutionCompleted');
     expect({
       status: description.status.name,
       effects,
-      scheduled: bodies('ActivityTaskScheduled').map(({ activityType }) => activityType.name),
+      scheduled: attributesOf('ActivityTaskScheduled').map(({ activityType }) => activityType.name),
       pending: description.raw.pendingActivities.length,
-      taskFailure: bodies('WorkflowTaskFailed')[0]?.failure.message,
+      taskFailure: attributesOf('WorkflowTaskFailed')[0]?.failure.message,
       result: completed && Buffer.from(completed.result?.payloads[0]?.data ?? []).toString(),
     }).toMatchObject(real);
   });
@@ -213,9 +225,9 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
       return (await handle.fetchHistory()).events;
     };
     // The test cannot control the order of the two events of `concurrent`, so it is never used as the old version.
-    const olds = versionNames.filter((name) => !name.startsWith('concurrent'));
-    const histories = await Promise.all(olds.map(historyOf)).finally(stop);
-    const cases = olds.flatMap((old, index) =>
+    const oldVersions = versionNames.filter((name) => !name.startsWith('concurrent'));
+    const histories = await Promise.all(oldVersions.map(historyOf)).finally(stop);
+    const cases = oldVersions.flatMap((old, index) =>
       versionNames.flatMap((next) =>
         openPrefixes(histories[index] ?? [], next).map((events) => ({
           pair: `${old} -> ${next}`,
@@ -226,7 +238,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     const errors = await server.replay(cases.map(({ events }) => ({ events })));
     const rejected = new Set(cases.filter((_, index) => errors[index]).map(({ pair }) => pair));
     const found: string[] = [];
-    for (const old of olds)
+    for (const old of oldVersions)
       for (const next of versionNames)
         if (
           (await deploymentOf(pathOf('versions.ts'), old, next, { maxFailures: 0 })).answer.findings

@@ -32,7 +32,7 @@ export interface Server {
 }
 
 /** Polls until there is a value, for two minutes or more. */
-export async function until<T>(
+export async function pollUntil<T>(
   subject: string,
   probe: () => T | Promise<T>,
 ): Promise<NonNullable<T>> {
@@ -78,11 +78,11 @@ export async function startServer(workflowsPath: string): Promise<Server> {
       logger,
       ignoreModules: ['fs'],
     });
-    const connection: Untyped = await until('the server', () =>
+    const connection: Untyped = await pollUntil('the server', () =>
       Connection.connect({ address }).catch(() => undefined),
     );
     const client = new Client({ connection });
-    await until('the namespace', () => client.workflow.count().catch(() => undefined));
+    await pollUntil('the namespace', () => client.workflow.count().catch(() => undefined));
     const native = await sdk.NativeConnection.connect({ address });
     return {
       client,

@@ -14,7 +14,7 @@ import { type MachineSpec, machineOf, machineSpec, PlainRun, samples } from './r
 // XState warns of events that are sent to stopped actors.
 beforeAll(() => void vi.spyOn(console, 'warn').mockImplementation(() => {}));
 
-async function searched(spec: MachineSpec) {
+async function searchSpec(spec: MachineSpec) {
   // No callback of these machines throws, and no child gets events from outside.
   const input = {
     ...samples,
@@ -28,10 +28,10 @@ async function searched(spec: MachineSpec) {
   return { spec, program, ...analyse(program, resolved, { maxStates: 3000 }) };
 }
 
-let all: Awaited<ReturnType<typeof searched>>[];
+let all: Awaited<ReturnType<typeof searchSpec>>[];
 beforeAll(async () => {
   const specs = fc.sample(machineSpec, { seed: 43, numRuns: deepSized(2000, sized(200, 8)) });
-  all = await Promise.all(specs.map(searched));
+  all = await Promise.all(specs.map(searchSpec));
 }, 3_600_000);
 
 /** Takes a step of the search in the plain actor. */
@@ -54,7 +54,7 @@ async function perform(
 }
 
 /** What the plain actor can do. Of the timers, only the earliest can fire. */
-function possible(run: PlainRun, mayCrash: boolean): readonly StepEvent[] {
+function enabledSteps(run: PlainRun, mayCrash: boolean): readonly StepEvent[] {
   const steps = run.leaves.flatMap(({ name: call, self }): StepEvent[] => {
     const nth = run.leaves
       .filter(({ name }) => name === call)
@@ -77,7 +77,7 @@ function possible(run: PlainRun, mayCrash: boolean): readonly StepEvent[] {
   ];
 }
 
-const storedIn = (state: ProgramState): unknown =>
+const persistedSnapshot = (state: ProgramState): unknown =>
   JSON.parse((state.persisted as () => { json: string })().json);
 
 test('every execution of a plain actor is a path of the search, and its defects are found', async () => {
@@ -92,7 +92,7 @@ test('every execution of a plain actor is a path of the search, and its defects 
       let state = program.starts()[0]?.state as ProgramState;
       let mayCrash = true;
       for (const pick of picks) {
-        const choices = possible(run, mayCrash);
+        const choices = enabledSteps(run, mayCrash);
         const event = choices[pick % choices.length] as StepEvent;
         mayCrash &&= event.type !== 'crash';
         run.now = Math.min(run.now + (pick % 23), ...run.timers.map(({ at }) => at));
@@ -104,7 +104,7 @@ test('every execution of a plain actor is a path of the search, and its defects 
         if (step === undefined)
           expect(['send', 'emit'], JSON.stringify([spec, event])).toContain(event.type);
         state = step?.next() ?? state;
-        expect(storedIn(state), JSON.stringify([spec, event])).toEqual(run.persisted());
+        expect(persistedSnapshot(state), JSON.stringify([spec, event])).toEqual(run.persisted());
         steps++;
         const snapshot = run.actor.getSnapshot();
         const rules = answer.findings.map(({ rule }) => rule);
@@ -155,13 +155,13 @@ async function reproduce(
   } else if (rule === 'unbounded-wait') {
     const pending = run.leaves.filter(({ name }) => name === subject);
     for (let count = 0; count < 50; count++)
-      for (const timer of possible(run, false).filter(({ type }) => type === 'fire'))
+      for (const timer of enabledSteps(run, false).filter(({ type }) => type === 'fire'))
         await perform(run, timer);
     expect(pending.some((item) => run.leaves.includes(item))).toBe(true);
   } else {
     expect(['deadlock', 'infinite-loop']).toContain(rule);
     for (const pick of fc.sample(fc.nat(999), { seed: 1, numRuns: 50, unbiased: true })) {
-      const choices = possible(run, false);
+      const choices = enabledSteps(run, false);
       await perform(run, choices[pick % choices.length] as StepEvent);
       expect(run.actor.getSnapshot().status).toBe('active');
       const [, childState] = /^child: (\w+)$/.exec(subject) ?? [];

@@ -11,11 +11,11 @@ import {
 import { programSystem } from '../../../src/code/system.ts';
 import { check } from '../../../src/index.ts';
 import { sized } from '../../sizes.ts';
-import { analysed, end, machineWith } from './machines.ts';
+import { analyseSamples, end, machineWith } from './machines.ts';
 
-const quiet = { bounds: { crashes: 0 }, ignore: ['unbounded-wait', 'unreachable'] };
+const baseSamples = { bounds: { crashes: 0 }, ignore: ['unbounded-wait', 'unreachable'] };
 const toggle = { initial: 'off', states: { off: { on: { T: 'on' } }, on: { on: { T: 'off' } } } };
-const beside = (work: object) =>
+const withToggleRegion = (work: object) =>
   machineWith({ both: { type: 'parallel', states: { toggle, work } } });
 
 describe('a region beside one that keeps running', () => {
@@ -25,7 +25,10 @@ describe('a region beside one that keeps running', () => {
   });
 
   test('deadlocks if it ignores an error, in the analysis and in check', async () => {
-    const { findings, program, samples } = await analysed(beside(loading({})), quiet);
+    const { findings, program, samples } = await analyseSamples(
+      withToggleRegion(loading({})),
+      baseSamples,
+    );
     expect(findings).toMatchObject([
       { rule: 'deadlock', states: ['both.work.loading'], story: ['charge rejects'] },
     ]);
@@ -36,14 +39,19 @@ describe('a region beside one that keeps running', () => {
   });
 
   test('may rest in a state without an exit', async () => {
-    const { found, program, samples } = await analysed(beside(loading({ target: 'ready' })), quiet);
+    const { found, program, samples } = await analyseSamples(
+      withToggleRegion(loading({ target: 'ready' })),
+      baseSamples,
+    );
     expect(found).toEqual([]);
     expect(check(programSystem(program, samples)).verdict).toBe('holds');
   });
 
   test('may watch for a condition that never occurs', async () => {
     const states = { ok: { always: { guard: () => false, target: 'alarm' } }, alarm: end };
-    expect((await analysed(beside({ initial: 'ok', states }), quiet)).found).toEqual([]);
+    expect(
+      (await analyseSamples(withToggleRegion({ initial: 'ok', states }), baseSamples)).found,
+    ).toEqual([]);
   });
 
   test('a child machine with a final state deadlocks while its parent runs', async () => {
@@ -52,7 +60,7 @@ describe('a region beside one that keeps running', () => {
       states: { waiting: { after: { 5: { guard: () => false, target: 'done' } } }, done: end },
     });
     const parent = machineWith(toggle.states, { invoke: { id: 'job', src: child } });
-    expect((await analysed(parent, quiet)).found).toEqual(['deadlock job: waiting']);
+    expect((await analyseSamples(parent, baseSamples)).found).toEqual(['deadlock job: waiting']);
   });
 
   test('agrees with a brute-force search on random regions', async () => {
@@ -66,9 +74,9 @@ describe('a region beside one that keeps running', () => {
       seed: 43,
       numRuns: sized(300, 25),
     })) {
-      const regionOf = (own: 'p' | 'q', other: string) => ({
+      const regionOf = (regionName: 'p' | 'q', other: string) => ({
         initial: 'x',
-        states: mapValues(spec[own], (events) => ({
+        states: mapValues(spec[regionName], (events) => ({
           on: mapValues(events, ({ target, needs }) => ({
             target,
             guard: stateIn({ [other]: needs }),
@@ -88,14 +96,14 @@ describe('a region beside one that keeps running', () => {
           }
         return [...found.values()];
       };
-      const isStuck = (at: AnyMachineSnapshot, own: 'p' | 'q'): boolean =>
-        Object.values(spec[own][at.value[own] as 'x']).some(
-          (item) => item.target !== at.value[own],
-        ) && reachable(at).every(({ value }) => value[own] === at.value[own]);
+      const isStuck = (at: AnyMachineSnapshot, regionName: 'p' | 'q'): boolean =>
+        Object.values(spec[regionName][at.value[regionName] as 'x']).some(
+          (item) => item.target !== at.value[regionName],
+        ) && reachable(at).every(({ value }) => value[regionName] === at.value[regionName]);
       const expected = reachable(initialTransition(machine)[0]).some(
         (at) => isStuck(at, 'p') || isStuck(at, 'q'),
       );
-      const { found } = await analysed(machine, quiet);
+      const { found } = await analyseSamples(machine, baseSamples);
       expect(found.length > 0, JSON.stringify(spec)).toBe(expected);
       verdicts.add(expected);
     }
@@ -114,22 +122,22 @@ describe('a call with a compensation', () => {
       done: end,
       failed: end,
     });
-  const samples = { ...quiet, compensations: { reserve: 'release' } };
+  const samples = { ...baseSamples, compensations: { reserve: 'release' } };
 
   test('can take effect after it, if the machine stops the call', async () => {
-    expect((await analysed(saga({ on: { CANCEL: 'releasing' } }), samples)).findings).toMatchObject(
-      [
-        {
-          rule: 'abandoned-call',
-          states: ['reserve'],
-          story: ['CANCEL is sent -> releasing', 'release resolves -> failed'],
-        },
-      ],
-    );
+    expect(
+      (await analyseSamples(saga({ on: { CANCEL: 'releasing' } }), samples)).findings,
+    ).toMatchObject([
+      {
+        rule: 'abandoned-call',
+        states: ['reserve'],
+        story: ['CANCEL is sent -> releasing', 'release resolves -> failed'],
+      },
+    ]);
   });
 
   test('cannot, if the machine waits for it, and the result names what is not checked', async () => {
-    const { found, notChecked } = await analysed(saga({}), samples);
+    const { found, notChecked } = await analyseSamples(saga({}), samples);
     expect(found).toEqual([]);
     expect(notChecked.join()).toMatch(/takes effect after it has rejected/);
   });

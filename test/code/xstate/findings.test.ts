@@ -6,24 +6,27 @@ import { verifyWorkflow } from '../../../src/cli/vitest/matchers.ts';
 import { analyseDeployment } from '../../../src/code/deployment.ts';
 import { programSystem } from '../../../src/code/system.ts';
 import { check } from '../../../src/index.ts';
-import { analysed, call, end, machineWith } from './machines.ts';
+import { analyseSamples, call, end, machineWith } from './machines.ts';
 
 const noCrash = { bounds: { crashes: 0 } };
-const charging = (more: object = {}) => ({
-  invoke: { src: 'charge', onDone: 'done', onError: 'done', ...more },
+const charging = (overrides: object = {}) => ({
+  invoke: { src: 'charge', onDone: 'done', onError: 'done', ...overrides },
   after: { 100: 'done' },
 });
 
 describe('findings', () => {
   test('a machine that handles errors and has a timeout holds, with a host that restores timers', async () => {
     const machine = machineWith({ a: charging(), done: end });
-    const { found, isComplete, program, samples } = await analysed(machine, {
+    const { found, isComplete, program, samples } = await analyseSamples(machine, {
       restoreTimers: true,
       idempotent: ['charge'],
     });
     expect([found, isComplete]).toEqual([[], true]);
     expect(check(programSystem(program, samples)).verdict).toBe('holds');
-    expect((await analysed(machine)).found).toEqual(['timer-lost a', 'duplicate-effect charge']);
+    expect((await analyseSamples(machine)).found).toEqual([
+      'timer-lost a',
+      'duplicate-effect charge',
+    ]);
   });
 
   test('a timer of another region does not count as a timeout', async () => {
@@ -36,7 +39,7 @@ describe('findings', () => {
       states: { a: { invoke: { src: 'charge', onError: 'b' } }, b: {} },
     };
     const machine = machineWith({ both: { type: 'parallel', states: { clock, work } } });
-    expect((await analysed(machine, noCrash)).found).toContain('unbounded-wait charge');
+    expect((await analyseSamples(machine, noCrash)).found).toContain('unbounded-wait charge');
   });
 
   test('a retry with another attempt number or a new UUID is a duplicate, and a call for the next item is not', async () => {
@@ -59,15 +62,15 @@ describe('findings', () => {
         },
         { context: { n: 0 } },
       );
-    const foundWith = async (input: Parameters<typeof retrying>[0]) =>
-      (await analysed(retrying(input), noCrash)).found;
-    expect(await foundWith(({ context }) => ({ attempt: context.n }))).toEqual([
+    const findingsWith = async (input: Parameters<typeof retrying>[0]) =>
+      (await analyseSamples(retrying(input), noCrash)).found;
+    expect(await findingsWith(({ context }) => ({ attempt: context.n }))).toEqual([
       'duplicate-effect charge',
     ]);
-    expect(await foundWith(() => ({ key: crypto.randomUUID() }))).toEqual([
+    expect(await findingsWith(() => ({ key: crypto.randomUUID() }))).toEqual([
       'duplicate-effect charge',
     ]);
-    expect(await foundWith(({ context }) => ({ item: context.n }))).toEqual([]);
+    expect(await findingsWith(({ context }) => ({ item: context.n }))).toEqual([]);
   });
 
   test('a call whose response is lost needs compensation, too', async () => {
@@ -83,7 +86,7 @@ describe('findings', () => {
       compensations: { reserve: 'release' },
       ignore: ['unbounded-wait', 'unreachable'],
     };
-    expect((await analysed(saga('failed'), samples)).findings).toMatchObject([
+    expect((await analyseSamples(saga('failed'), samples)).findings).toMatchObject([
       {
         rule: 'missing-compensation',
         story: [
@@ -92,7 +95,7 @@ describe('findings', () => {
         ],
       },
     ]);
-    expect((await analysed(saga('undo'), samples)).found).toEqual([]);
+    expect((await analyseSamples(saga('undo'), samples)).found).toEqual([]);
   });
 
   test('an expired timer whose guard was false is a deadlock', async () => {
@@ -106,7 +109,7 @@ describe('findings', () => {
       },
       { context: { isSet: false } },
     );
-    expect((await analysed(machine, noCrash)).findings).toMatchObject([
+    expect((await analyseSamples(machine, noCrash)).findings).toMatchObject([
       { rule: 'deadlock', story: ['the timer "after 5 in a" fires'] },
     ]);
   });
@@ -122,7 +125,7 @@ describe('findings', () => {
       b: { after: { week: 'done' } },
       done: end,
     });
-    expect((await analysed(machine)).found).toEqual(
+    expect((await analyseSamples(machine)).found).toEqual(
       expect.arrayContaining(['missing-implementation week', 'stale-guard a']),
     );
   });
@@ -146,10 +149,10 @@ describe('findings', () => {
     const invariants = {
       empty: ({ context }: { context: { ids: Set<number> } }) => !(context.ids.size > 0),
     };
-    expect((await analysed(machine, { ...noCrash, invariants })).findings).toMatchObject([
+    expect((await analyseSamples(machine, { ...noCrash, invariants })).findings).toMatchObject([
       { rule: 'invariant', story: ['ADD is sent'] },
     ]);
-    expect((await analysed(machine)).found).toEqual(['unpersistable-state context.ids']);
+    expect((await analyseSamples(machine)).found).toEqual(['unpersistable-state context.ids']);
     expect((machine.config.context as { ids: Set<number> }).ids.size).toBe(0);
   });
 
@@ -158,13 +161,16 @@ describe('findings', () => {
       once: (_: unknown, { charge = 0 }: Readonly<Record<string, number>>) => charge < 2,
     };
     const machine = machineWith({ a: charging(), done: end });
-    expect((await analysed(machine, { invariants, effects: ['charge'] })).found).toContain(
+    expect((await analyseSamples(machine, { invariants, effects: ['charge'] })).found).toContain(
       'invariant once',
     );
     expect(
-      (await analysed(machine, { invariants, effects: ['charge'], idempotent: ['charge'] })).found,
+      (await analyseSamples(machine, { invariants, effects: ['charge'], idempotent: ['charge'] }))
+        .found,
     ).not.toContain('invariant once');
-    await expect(analysed(machine, { invariants })).rejects.toThrow("add effects: ['charge']");
+    await expect(analyseSamples(machine, { invariants })).rejects.toThrow(
+      "add effects: ['charge']",
+    );
   });
 
   test('a result lists samples, bounds, skipped actions and pinned values', async () => {
@@ -172,7 +178,9 @@ describe('findings', () => {
       a: { entry: [function notify() {}, assign({ at: () => Date.now() })], on: { GO: 'done' } },
       done: end,
     });
-    const { assumptions } = await analysed(machine, { events: { GO: fc.record({ n: fc.nat() }) } });
+    const { assumptions } = await analyseSamples(machine, {
+      events: { GO: fc.record({ n: fc.nat() }) },
+    });
     expect(assumptions).toEqual([
       'Samples: events.GO (3 drawn)',
       'Bounds: 1 crash',
@@ -192,7 +200,7 @@ describe('findings', () => {
         on: { GO: { actions: ping }, PONG: { actions: ping } },
       },
     });
-    expect((await analysed(machine, noCrash)).found).toEqual([
+    expect((await analyseSamples(machine, noCrash)).found).toEqual([
       expect.stringMatching(/^exception .* 10000 events/),
     ]);
   });
@@ -208,21 +216,21 @@ describe('findings', () => {
         context.error?.message !== 'release failed',
     };
     expect(
-      (await analysed(machine, { ...noCrash, invariants, idempotent: ['charge', 'release'] }))
+      (await analyseSamples(machine, { ...noCrash, invariants, idempotent: ['charge', 'release'] }))
         .found,
     ).toContain('invariant one');
   });
 
   test('a machine that is written to be a child can be checked alone', async () => {
     expect(
-      (await analysed(machineWith({ a: { entry: sendParent({ type: 'HI' }) } }))).found,
+      (await analyseSamples(machineWith({ a: { entry: sendParent({ type: 'HI' }) } }))).found,
     ).toEqual([]);
   });
 });
 
 describe('the verdict is unknown, and says why', () => {
-  let outside = 0;
-  const on = (action: unknown, rest = {}) =>
+  let externalCount = 0;
+  const machineOnGo = (action: unknown, rest = {}) =>
     machineWith({ a: { on: { GO: { actions: action as never } } } }, rest);
   const child = createMachine({ invoke: { id: 'socket', src: fromCallback(() => {}) } });
   test.each([
@@ -233,8 +241,8 @@ describe('the verdict is unknown, and says why', () => {
         { context: ({ input }: { input: { n: number } }) => ({ n: input.n }) },
       ),
     ],
-    ['add events.GO', on(assign({ n: ({ event }) => event.n }))],
-    ['add events.GO', on(assign(({ event }) => ({ ...event })))],
+    ['add events.GO', machineOnGo(assign({ n: ({ event }) => event.n }))],
+    ['add events.GO', machineOnGo(assign(({ event }) => ({ ...event })))],
     [
       'add outputs.charge',
       machineWith({
@@ -270,16 +278,16 @@ describe('the verdict is unknown, and says why', () => {
     ['handles "order.*"', machineWith({ a: { on: { 'order.*': 'a' } } })],
     [
       'seems to send an event or to change the context',
-      on(({ context }: { context: { n: number } }) => context.n++),
+      machineOnGo(({ context }: { context: { n: number } }) => context.n++),
     ],
-    ['the same step gives two results', on(assign({ n: () => outside++ }))],
+    ['the same step gives two results', machineOnGo(assign({ n: () => externalCount++ }))],
     [
       'the bound of 60 states',
-      on(assign({ n: ({ context }) => context.n + 1 }), { context: { n: 0 } }),
+      machineOnGo(assign({ n: ({ context }) => context.n + 1 }), { context: { n: 0 } }),
     ],
     [
       'the bound on the growth of a state',
-      on(assign({ text: ({ context }) => `${context.text}`.repeat(2) })),
+      machineOnGo(assign({ text: ({ context }) => `${context.text}`.repeat(2) })),
     ],
     [
       'the bound of 100 running actors',
@@ -291,7 +299,7 @@ describe('the verdict is unknown, and says why', () => {
     ],
   ])('%s', async (reason, machine) => {
     const ignore = ['unbounded-wait', 'duplicate-effect', 'timer-lost', 'unhandled-rejection'];
-    const { gaps, isComplete, found, program, samples } = await analysed(machine, {
+    const { gaps, isComplete, found, program, samples } = await analyseSamples(machine, {
       bounds: { states: 60, crashes: 0 },
       ignore,
     });
@@ -301,8 +309,12 @@ describe('the verdict is unknown, and says why', () => {
   });
 
   test('until the samples bound the loop', async () => {
-    const counter = on(assign({ n: ({ context }) => context.n + 1 }), { context: { n: 0 } });
-    expect(await analysed(counter, { bounds: { events: { GO: 3 }, crashes: 0 } })).toMatchObject({
+    const counter = machineOnGo(assign({ n: ({ context }) => context.n + 1 }), {
+      context: { n: 0 },
+    });
+    expect(
+      await analyseSamples(counter, { bounds: { events: { GO: 3 }, crashes: 0 } }),
+    ).toMatchObject({
       isComplete: true,
       distinct: 4,
     });
@@ -319,7 +331,7 @@ test.each([
   [{ invariants: { a: () => undefined } }, 'must return true or false'],
 ])('the samples %j are rejected', async (samples, message) => {
   await expect(
-    analysed(machineWith({ a: charging(), done: end }), samples as never),
+    analyseSamples(machineWith({ a: charging(), done: end }), samples as never),
   ).rejects.toThrow(message);
 });
 
@@ -338,7 +350,7 @@ test('verifyWorkflow fails for a finding and for an incomplete search', async ()
 describe('a deployment', () => {
   test('is followed beyond a timer of the old version', async () => {
     const version = (actions: unknown, context: object) =>
-      analysed(
+      analyseSamples(
         machineWith(
           { a: { after: { 5: { target: 'done', actions: actions as never } } }, done: end },
           { context },
@@ -404,8 +416,8 @@ describe('a deployment', () => {
     ],
   ])('%s', async (_, states, rest, subject, steps) => {
     const [before, after] = [
-      await analysed(machineWith(old)),
-      await analysed(machineWith(states as never, rest)),
+      await analyseSamples(machineWith(old)),
+      await analyseSamples(machineWith(states as never, rest)),
     ];
     const { findings, isComplete } = analyseDeployment(
       before.program,

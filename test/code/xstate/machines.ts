@@ -26,7 +26,7 @@ export const machineWith = (
     },
   );
 
-export async function analysed(machine: AnyStateMachine, input: MachineSamples = {}) {
+export async function analyseSamples(machine: AnyStateMachine, input: MachineSamples = {}) {
   const samples = await resolveSamples(input, machineOptions);
   const program = machineProgram(machine, samples);
   const { answer, counterexamples } = analyse(program, samples);

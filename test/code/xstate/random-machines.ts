@@ -55,10 +55,10 @@ interface Leaf {
   hasEffect?: boolean;
 }
 
-/** `started` gets each leaf whose body runs. */
-export function machineOf(spec: MachineSpec, started: (leaf: Leaf) => void): AnyStateMachine {
+/** `onStart` gets each leaf whose body runs. */
+export function machineOf(spec: MachineSpec, onStart: (leaf: Leaf) => void): AnyStateMachine {
   const promise = (name: string) =>
-    fromPromise(({ self }) => new Promise((next, error) => started({ name, self, next, error })));
+    fromPromise(({ self }) => new Promise((next, error) => onStart({ name, self, next, error })));
   const child = createMachine(
     {
       id: 'child',
@@ -76,13 +76,17 @@ export function machineOf(spec: MachineSpec, started: (leaf: Leaf) => void): Any
     },
     { actors: { ship: promise('ship') } },
   );
-  const aimed = (one: MachineSpec['a']['onDone'], more: readonly string[] = []) =>
-    one && { ...one, target: one.target && `#${one.target}`, actions: [...one.actions, ...more] };
+  const toTransition = (one: MachineSpec['a']['onDone'], extraActions: readonly string[] = []) =>
+    one && {
+      ...one,
+      target: one.target && `#${one.target}`,
+      actions: [...one.actions, ...extraActions],
+    };
   const stateOf = (id: 'a' | 'b' | 'c') => {
     const { src, onDone, onError, after, on } = spec[id];
     const handlers = {
-      onDone: aimed(onDone, src === 'charge' ? ['store'] : []),
-      onError: aimed(onError),
+      onDone: toTransition(onDone, src === 'charge' ? ['store'] : []),
+      onError: toTransition(onError),
     };
     const defined = Object.entries(handlers).filter(([, one]) => one !== undefined);
     return {
@@ -95,8 +99,8 @@ export function machineOf(spec: MachineSpec, started: (leaf: Leaf) => void): Any
           ...(src === 'feed' && { onSnapshot: { actions: 'observe' } }),
         },
       }),
-      ...(after && { after: { [after[0]]: aimed(after[1]) } }),
-      on: Object.fromEntries(Object.entries(on).map(([type, one]) => [type, aimed(one)])),
+      ...(after && { after: { [after[0]]: toTransition(after[1]) } }),
+      on: Object.fromEntries(Object.entries(on).map(([type, one]) => [type, toTransition(one)])),
     };
   };
   const config = {
@@ -148,11 +152,11 @@ export function machineOf(spec: MachineSpec, started: (leaf: Leaf) => void): Any
       charge: promise('charge'),
       child,
       ticker: fromCallback(({ self, sendBack }) =>
-        started({ name: 'ticker', self, next: sendBack as Leaf['next'] }),
+        onStart({ name: 'ticker', self, next: sendBack as Leaf['next'] }),
       ),
       feed: fromObservable(({ self }) => ({
         subscribe(observer: unknown) {
-          started({ name: 'feed', self, ...(observer as Pick<Leaf, 'next'>) });
+          onStart({ name: 'feed', self, ...(observer as Pick<Leaf, 'next'>) });
           return { unsubscribe() {} };
         },
       })),

@@ -4,16 +4,16 @@ import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import * as xstate from 'xstate';
 import { sized } from '../../sizes.ts';
-import { analysed, end, machineWith } from './machines.ts';
+import { analyseSamples, end, machineWith } from './machines.ts';
 import { machineOf, machineSpec, samples } from './random-machines.ts';
 
-/** The results of the tests that are exported for `created`, when they import `tested`. */
+/** The results of the tests that are exported for `created`, when they import `testedMachine`. */
 async function results(
   created: xstate.AnyStateMachine,
-  tested: xstate.AnyStateMachine,
+  testedMachine: xstate.AnyStateMachine,
   config: object,
 ) {
-  const { program, counterexamples } = await analysed(created, config);
+  const { program, counterexamples } = await analyseSamples(created, config);
   const source = program.regressionTest?.(counterexamples, {
     module: 'machine',
     name: 'it',
@@ -23,7 +23,7 @@ async function results(
   const modules = {
     xstate,
     vitest: { expect, test: (...one: (typeof tests)[number]) => tests.push(one) },
-    machine: { it: tested },
+    machine: { it: testedMachine },
     samples: { it: config },
   };
   new Function('require', transformSync(source ?? '', { format: 'cjs' }).code)(

@@ -1,6 +1,6 @@
 /** A bad network: four causes of a timeout, and a bank that must deduplicate requests, even across crashes. */
 import { expect, test } from 'vitest';
-import { patience } from '../../browser.ts';
+import { pollOptions } from '../../browser.ts';
 import { describeLessons } from '../lesson-pages.ts';
 
 describeLessons(['01-bad-network'], (open) => {
@@ -22,11 +22,11 @@ describeLessons(['01-bad-network'], (open) => {
     await page.getByRole('button', { name: 'Step through this run' }).last().click();
     const explorer = page.frameLocator('dialog iframe');
     const position = () => explorer.locator('#position').innerText();
-    await expect.poll(position, patience).toMatch(/step (\d+) of \1$/);
+    await expect.poll(position, pollOptions).toMatch(/step (\d+) of \1$/);
     expect(await explorer.locator('#ending').innerText()).toMatch(/^Violated: charged once\./);
     const end = await position();
     await explorer.locator('#undo').click();
-    await expect.poll(position, patience).not.toBe(end);
+    await expect.poll(position, pollOptions).not.toBe(end);
     await page.getByRole('button', { name: 'Back to the lesson' }).click();
     await page.locator('dialog').waitFor({ state: 'detached' });
     await close();

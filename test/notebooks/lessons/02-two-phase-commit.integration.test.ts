@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { check } from '../../../src/index.ts';
 import { twoPhaseCommit } from '../../../src/protocols/index.ts';
-import { patience } from '../../browser.ts';
+import { pollOptions } from '../../browser.ts';
 import { describeLessons, type OpenPage } from '../lesson-pages.ts';
 
 const suite = (open: OpenPage): void => {
@@ -62,10 +62,10 @@ const suite = (open: OpenPage): void => {
   test('a run of the lesson opens in the explorer at its end', async () => {
     const { page, close } = await open('02-two-phase-commit');
     const link = page.getByRole('link', { name: 'Step through this run' }).first();
-    await expect.poll(() => link.getAttribute('href'), patience).toContain('#run=');
+    await expect.poll(() => link.getAttribute('href'), pollOptions).toContain('#run=');
     await link.click();
     await expect
-      .poll(() => page.locator('#position').innerText(), patience)
+      .poll(() => page.locator('#position').innerText(), pollOptions)
       .toMatch(/step (\d+) of \1$/);
     expect(await page.locator('#nodes').innerText()).toContain('coordinator');
     await close();

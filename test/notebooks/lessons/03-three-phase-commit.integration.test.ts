@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { check, run } from '../../../src/index.ts';
 import { threePhaseCommit } from '../../../src/protocols/index.ts';
-import { patience } from '../../browser.ts';
+import { pollOptions } from '../../browser.ts';
 import { describeLessons, type OpenPage } from '../lesson-pages.ts';
 
 const suite = (open: OpenPage): void => {
@@ -73,9 +73,11 @@ const suite = (open: OpenPage): void => {
 
     // The counterexample opens in the explorer, where its end shows what is violated.
     const link = page.getByRole('link', { name: 'Step through this run' }).last();
-    await expect.poll(() => link.getAttribute('href'), patience).toContain('#run=');
+    await expect.poll(() => link.getAttribute('href'), pollOptions).toContain('#run=');
     await link.click();
-    await expect.poll(() => page.locator('#ending').innerText(), patience).toMatch(/^Violated: /);
+    await expect
+      .poll(() => page.locator('#ending').innerText(), pollOptions)
+      .toMatch(/^Violated: /);
     await close();
   });
 };

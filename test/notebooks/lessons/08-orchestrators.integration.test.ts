@@ -20,11 +20,11 @@ describeLessons([lesson], (open) => {
 
   test('only two-phase commit is isolated, and only it holds locks while the shop is down', async () => {
     const { page, read, close } = await open(lesson);
-    const row = (way: string): Promise<string> =>
-      page.getByRole('row', { name: new RegExp(`^${way}`) }).innerText();
+    const row = (approach: string): Promise<string> =>
+      page.getByRole('row', { name: new RegExp(`^${approach}`) }).innerText();
     expect(await read(() => row('two-phase commit'))).toMatch(/holds\s+2,0\d\d ms/);
-    for (const way of ['saga', 'choreography', 'reservation'])
-      expect(await row(way)).toMatch(/violated\s+5 ms/);
+    for (const approach of ['saga', 'choreography', 'reservation'])
+      expect(await row(approach)).toMatch(/violated\s+5 ms/);
     await page.getByLabel('the shop is down for (ms)').first().fill('4000');
     expect(await read(() => row('two-phase commit'))).toMatch(/holds\s+4,0\d\d ms/);
     await close();
@@ -52,35 +52,35 @@ describeLessons([lesson], (open) => {
 
   test('three-phase commit diverges under a partition, and the text follows the controls', async () => {
     const { page, read, text, close } = await open(lesson);
-    const three = () => page.getByRole('row', { name: /^three/ }).innerText();
+    const replicatedRow = () => page.getByRole('row', { name: /^three/ }).innerText();
     await page.getByLabel('a partition from the other orchestrators').check();
-    expect(await read(three)).toContain('consistent');
+    expect(await read(replicatedRow)).toContain('consistent');
     await page.getByLabel('3pc').check();
-    expect(await read(three)).toContain('diverged');
+    expect(await read(replicatedRow)).toContain('diverged');
     expect(await text()).toMatch(/agree by\s+three-phase commit\..*end up\s+diverged/s);
     await close();
   });
 
   test('three orchestrators are unavailable for one election, a single one for its whole downtime', async () => {
     const { page, read, close } = await open(lesson);
-    const silence = async (who: string): Promise<number> => {
-      const row = await page.getByRole('row', { name: new RegExp(`^${who}`) }).innerText();
+    const outageMs = async (label: string): Promise<number> => {
+      const row = await page.getByRole('row', { name: new RegExp(`^${label}`) }).innerText();
       expect(row).toContain('60 of 60');
       return Number(/([\d,]+) ms/.exec(row)?.[1]?.replace(',', ''));
     };
-    expect(await silence('one orchestrator')).toBeGreaterThan(1000);
-    const elected = await silence('three orchestrators');
+    expect(await outageMs('one orchestrator')).toBeGreaterThan(1000);
+    const elected = await outageMs('three orchestrators');
     expect(elected).toBeLessThan(500);
     await page.getByLabel('the fault lasts (ms)').first().fill('2000');
-    expect(await read(() => silence('one orchestrator'))).toBeGreaterThan(2000);
-    expect(await silence('three orchestrators')).toBe(elected);
+    expect(await read(() => outageMs('one orchestrator'))).toBeGreaterThan(2000);
+    expect(await outageMs('three orchestrators')).toBe(elected);
     const messages = await page.getByRole('row', { name: /^three/ }).innerText();
     await page.getByLabel('paxos').check();
     expect(await read(() => page.getByRole('row', { name: /^three/ }).innerText())).not.toBe(
       messages,
     );
     await page.getByLabel('2pc').check();
-    expect(await read(() => silence('three orchestrators'))).toBeGreaterThan(2000);
+    expect(await read(() => outageMs('three orchestrators'))).toBeGreaterThan(2000);
     await close();
   });
 });

@@ -8,18 +8,18 @@ describeLessons([lesson], (open) => {
   test('whether a result is linearizable depends on its timing and on what other clients have read', async () => {
     const { page, read, close } = await open(lesson);
     const text = page.getByText('The checker says').first();
-    const word = (): Promise<string> => text.innerText();
-    expect(await read(word)).toContain('holds. Each dot');
+    const verdictText = (): Promise<string> => text.innerText();
+    expect(await read(verdictText)).toContain('holds. Each dot');
     await page.getByRole('radio', { name: 'nothing', exact: true }).check();
-    expect(await read(word)).toContain('violated. read() -> null of process Cid');
+    expect(await read(verdictText)).toContain('violated. read() -> null of process Cid');
     await page.getByLabel('Cid reads at').first().fill('30');
-    expect(await read(word)).toContain('holds');
+    expect(await read(verdictText)).toContain('holds');
     await page.getByLabel('Cid reads at').first().fill('50');
     await page.getByRole('radio', { name: '2', exact: true }).check();
     await page.getByLabel('and gets 2').check();
-    expect(await read(word)).toContain('holds');
+    expect(await read(verdictText)).toContain('holds');
     await page.getByLabel('and gets 1').check();
-    expect(await read(word)).toContain('violated. read() -> 1 of process Dan');
+    expect(await read(verdictText)).toContain('violated. read() -> 1 of process Dan');
     await close();
   });
 
@@ -29,8 +29,8 @@ describeLessons([lesson], (open) => {
     const text = page.getByText('The checker says').nth(1);
     const edited = page.getByText('The checker says').nth(2);
     const args: string[][] = [];
-    for (const without of [0, 1, 2]) {
-      await rule.selectOption({ index: without });
+    for (const disabledRule of [0, 1, 2]) {
+      await rule.selectOption({ index: disabledRule });
       const row: string[] = [];
       for (const subject of [0, 1]) {
         await scenario.selectOption({ index: subject });

@@ -32,7 +32,7 @@ const steps = [
 const packed = process.env.COUNTERPOINT_INSTALLED;
 
 /** A folder in which the package is installed. */
-function installed(): string {
+function installFolder(): string {
   if (packed !== undefined) return packed;
   const folder = mkdtempSync(join(tmpdir(), 'seat-'));
   mkdirSync(join(folder, 'node_modules'));
@@ -54,7 +54,7 @@ function counterpoint(folder: string, line: string) {
 }
 
 test('the file and the commands of the lesson end with a proof and with a counterexample', () => {
-  const folder = installed();
+  const folder = installFolder();
   const file = join(folder, 'seat.ts');
   const parts: string[] = [];
   const exitCodes: Record<string, number | null> = {};
@@ -86,20 +86,20 @@ test('the file and the commands of the lesson end with a proof and with a counte
     // Exercise 1: a server that responds before the sale is on the disk sells the seat twice.
     const write = "emit(({ event }) => write({ buyer: event.from }, 'forced')),";
     const send = "emit(({ event }) => send(event.from, { type: 'SOLD' })),";
-    const careful = readFileSync(file, 'utf8');
-    const early = careful.replace(
-      new RegExp(`${escaped(write)}(\\s+)${escaped(send)}`),
+    const correctSource = readFileSync(file, 'utf8');
+    const buggySource = correctSource.replace(
+      new RegExp(`${escapeRegExp(write)}(\\s+)${escapeRegExp(send)}`),
       `${send}$1${write}`,
     );
-    expect(early).not.toBe(careful);
-    writeFileSync(file, early);
+    expect(buggySource).not.toBe(correctSource);
+    writeFileSync(file, buggySource);
     expect(counterpoint(folder, 'check seat.ts --scope crashes=1').status).toBe(1);
   } finally {
     if (packed === undefined) rmSync(folder, { recursive: true, force: true });
   }
 });
 
-const escaped = (text: string): string => text.replace(/[()[\]{}.*+?^$|\\]/g, '\\$&');
+const escapeRegExp = (text: string): string => text.replace(/[()[\]{}.*+?^$|\\]/g, '\\$&');
 
 describeLessons(['12-your-own-system'], (open) => {
   test('crashes break the first system and not the second one', async () => {
@@ -116,8 +116,8 @@ describeLessons(['12-your-own-system'], (open) => {
     expect(await text()).not.toBe(before);
     await page.getByLabel('messages lost, %').first().fill('80');
     // The trace is in a collapsed section.
-    const everything = await read(() => page.locator('main').textContent());
-    expect(everything).toContain('Messages are lost with probability 0.8');
+    const pageText = await read(() => page.locator('main').textContent());
+    expect(pageText).toContain('Messages are lost with probability 0.8');
     await close();
   });
 });

@@ -21,7 +21,7 @@ const assignAction = (change: (context: FlowContext, params: Params) => Partial<
   assign((({ context }: { context: FlowContext }, params: Params) =>
     change(context, params)) as never);
 const noop = assign({});
-const answers = ({ event }: { event: { type: string } }) =>
+const isResponse = ({ event }: { event: { type: string } }) =>
   event.type === 'reply' || event.type === 'failed';
 
 const bugs: Readonly<Record<string, Rules>> = {
@@ -36,10 +36,10 @@ const bugs: Readonly<Record<string, Rules>> = {
         };
       }),
       join: assignAction((context, { at, thread }) => {
-        const own = context.ended.filter((item) => item.startsWith(`${at}.`));
-        const outputs = own.map((item) => context.data[item]);
+        const endedBranches = context.ended.filter((item) => item.startsWith(`${at}.`));
+        const outputs = endedBranches.map((item) => context.data[item]);
         const turns = [thread, ...context.turns.filter((turn) => turn !== thread)];
-        const ended = context.ended.filter((item) => !own.includes(item));
+        const ended = context.ended.filter((item) => !endedBranches.includes(item));
         return { data: { ...context.data, [thread]: outputs }, turns, ended };
       }),
     },
@@ -68,7 +68,7 @@ const bugs: Readonly<Record<string, Rules>> = {
       })),
     },
   },
-  'any answer is the answer': { guards: { isItsAnswer: answers as never } },
+  'any answer is the answer': { guards: { isItsAnswer: isResponse as never } },
   'branches start before it is their turn': { guards: { isItsTurn: () => true } },
   'every catcher catches everything': { guards: { catches: () => true } },
   'no catcher catches': { guards: { catches: () => false } },
@@ -104,9 +104,10 @@ function found(rules: Rules | undefined, runs: number, plans = compositions): bo
   return fc.check(
     fc.property(plans, behaviours, fc.nat(5), (plan, { seed, failPercent }, data) => {
       const services = behaviour(seed, failPercent);
-      const sound = systemOf(plan, services) as unknown as AnySystem;
+      const correctSystem = systemOf(plan, services) as unknown as AnySystem;
       const provide = rules && { provide: { plan: rules } };
-      const system = provide === undefined ? sound : variant(sound, 'broken', provide);
+      const system =
+        provide === undefined ? correctSystem : variant(correctSystem, 'broken', provide);
       const text = simulate(plan, data, services, system as never);
       expect(text).toEqual(interpret(plan, data, services));
     }),

@@ -20,7 +20,7 @@ import {
   withCompositions,
 } from '../../../src/patterns/index.ts';
 
-const faultless = { crashes: 0, loss: false, duplication: false };
+const faultFree = { crashes: 0, loss: false, duplication: false };
 const runCheck = (parameters: object, scope: object, system = compositionSystem as AnySystem) =>
   check(system, { parameters: parameters as never, scope: scope as never, maxStates: 50_000 });
 const violated = ({ properties }: ReturnType<typeof runCheck>) =>
@@ -28,8 +28,8 @@ const violated = ({ properties }: ReturnType<typeof runCheck>) =>
 
 describe('in every execution an order flow', () => {
   test.each([
-    [{}, faultless],
-    [{ items: 2 }, faultless],
+    [{}, faultFree],
+    [{ items: 2 }, faultFree],
     [{}, { duplication: false }],
   ])('is sound: %o in the scope %o', (parameters, scope) => {
     const response = runCheck(parameters, scope);
@@ -68,12 +68,12 @@ describe('in every execution an order flow', () => {
     ],
   ] as const)('that %s is caught', (name, provide, property) => {
     const broken = variant(compositionSystem as AnySystem, 'broken', { provide: provide as never });
-    expect(violated(runCheck({ items: 2 }, faultless, broken)), name).toContain(property);
+    expect(violated(runCheck({ items: 2 }, faultFree, broken)), name).toContain(property);
   });
 });
 
 /** A system that calls a composition once, with soundness as its only property. */
-function soundOf(plan: Composition, errorRate = 0, provide?: object) {
+function soundnessSystem(plan: Composition, errorRate = 0, provide?: object) {
   const one = { errorRate, concurrency: 9 };
   const services = withCompositions(defineServices({ a: one, b: one }), { plan });
   const system = defineSystem({
@@ -97,17 +97,19 @@ describe('soundness', () => {
       forEach(() => [1, 2], sequence(task('a'), task('b')), { concurrency: 1 }),
       loop((_, rounds) => rounds < 2, task('a'), { atMost: 2 }),
     ];
-    for (const plan of plans) expect(soundOf(plan).verdict).toBe('holds');
-    expect(soundOf(attempt(task('a')).catch(task('b')), 0.5).verdict).toBe('holds');
+    for (const plan of plans) expect(soundnessSystem(plan).verdict).toBe('holds');
+    expect(soundnessSystem(attempt(task('a')).catch(task('b')), 0.5).verdict).toBe('holds');
   });
 
   test('is violated if a part is unreachable', () => {
-    expect(violated(soundOf(choice([() => true, task('a')], task('b'))))).toEqual([
+    expect(violated(soundnessSystem(choice([() => true, task('a')], task('b'))))).toEqual([
       'plan waits in b',
     ]);
-    expect(violated(soundOf(attempt(task('a')).catch(task('b'))))).toEqual(['plan waits in b']);
-    expect(violated(soundOf(sequence(fail('x'), task('a'))))).toEqual(['plan waits in a']);
-    expect(violated(soundOf(forEach(() => [], task('a'))))).toEqual([
+    expect(violated(soundnessSystem(attempt(task('a')).catch(task('b'))))).toEqual([
+      'plan waits in b',
+    ]);
+    expect(violated(soundnessSystem(sequence(fail('x'), task('a'))))).toEqual(['plan waits in a']);
+    expect(violated(soundnessSystem(forEach(() => [], task('a'))))).toEqual([
       'plan waits in each',
       'plan waits in each-1 a',
     ]);
@@ -116,8 +118,8 @@ describe('soundness', () => {
 
 test('items that keep running after their flow has ended are caught', () => {
   const plan = forEach(() => [1, 2], task('a'));
-  expect(soundOf(plan, 0.5).verdict).toBe('holds');
-  const broken = soundOf(plan, 0.5, { actions: { cancelItems: assign({}) } });
+  expect(soundnessSystem(plan, 0.5).verdict).toBe('holds');
+  const broken = soundnessSystem(plan, 0.5, { actions: { cancelItems: assign({}) } });
   expect(violated(broken)).toEqual(['nothing goes on after its plan']);
 });
 

@@ -88,7 +88,7 @@ describe('a composition', () => {
   });
 
   test('limits the concurrency of items, and keeps their order', () => {
-    const each = (concurrency?: number) =>
+    const runForEach = (concurrency?: number) =>
       runComposition(
         forEach(() => ['c', 'a', 'b'], choice([(x: string) => x === 'c', task('c')], task('a')), {
           ...(concurrency === undefined ? {} : { concurrency }),
@@ -99,9 +99,9 @@ describe('a composition', () => {
       ['a', 'a'],
       ['a', 'b'],
     ];
-    expect(each()).toMatchObject({ result: { output }, endedAtMs: 30 });
-    expect(each(1)).toMatchObject({ result: { output }, endedAtMs: 50 });
-    expect(each(2).calls.map(({ key, atMs }) => `${key} ${atMs}`)).toEqual([
+    expect(runForEach()).toMatchObject({ result: { output }, endedAtMs: 30 });
+    expect(runForEach(1)).toMatchObject({ result: { output }, endedAtMs: 50 });
+    expect(runForEach(2).calls.map(({ key, atMs }) => `${key} ${atMs}`)).toEqual([
       '1.0:1.1 0',
       '1.1:1.2 0',
       '1.2:1.2 10',
@@ -181,7 +181,7 @@ describe('a composition', () => {
   });
 
   test('gives a one-line error if it is invalid', () => {
-    const rejected = (make: () => unknown) => expect(make);
+    const rejected = (create: () => unknown) => expect(create);
     rejected(() => race()).toThrow('a race has no branches');
     rejected(() => task('')).toThrow('a task calls ""');
     rejected(() => sequence('a' as never)).toThrow(
@@ -240,7 +240,7 @@ describe('a composition is a service', () => {
   });
   const requested = (
     list: readonly (readonly [string, string, number, string?])[],
-    more: object = {},
+    overrides: object = {},
   ) => {
     const operations = list.map(
       ([service, call, atMs, process = 'client']): PlannedOperation => ({
@@ -255,7 +255,7 @@ describe('a composition is a service', () => {
       latency: constant(0),
       forceLatency: constant(0),
       trace: true,
-      ...more,
+      ...overrides,
     });
   };
   const responses = ({ trace }: ReturnType<typeof requested>) =>

@@ -38,7 +38,7 @@ function observed(plan: Composition, data: unknown, services: Behaviour) {
   };
 }
 
-const odd = (data: unknown) => hash(JSON.stringify(data)) % 2 === 1;
+const isOdd = (data: unknown) => hash(JSON.stringify(data)) % 2 === 1;
 
 /** Contexts that embed a composition in a larger one. */
 const contexts: readonly ((hole: Composition) => Composition)[] = [
@@ -58,14 +58,14 @@ const contexts: readonly ((hole: Composition) => Composition)[] = [
       .catch('e1', task('c'))
       .catch(compute(({ error }: Caught) => error)),
   (hole) => loop((_, rounds) => rounds < 2, hole, { atMost: 2 }),
-  (hole) => choice([odd, hole], task('a')),
+  (hole) => choice([isOdd, hole], task('a')),
 ];
 
 export type Law = (a: Composition, b: Composition, c: Composition) => readonly Composition[];
 
-const yes = () => true;
-const no = () => false;
-const same = sequence();
+const alwaysTrue = () => true;
+const alwaysFalse = () => false;
+const identity = sequence();
 
 export const laws: Readonly<Record<string, Law>> = {
   'sequence is associative': (a, b, c) => [
@@ -74,7 +74,7 @@ export const laws: Readonly<Record<string, Law>> = {
     sequence(sequence(a, b), c),
   ],
   'a sequence of one is its step': (a) => [a, sequence(a)],
-  'the empty sequence is neutral': (a) => [a, sequence(same, a), sequence(a, same)],
+  'the empty sequence is neutral': (a) => [a, sequence(identity, a), sequence(a, identity)],
   'what comes after a failure does not happen': (a) => [fail('e1'), sequence(fail('e1'), a)],
   'two computations are one': () => [
     sequence(
@@ -97,16 +97,19 @@ export const laws: Readonly<Record<string, Law>> = {
   ],
   'a choice with a constant guard is what it chooses': (a, b) => [
     a,
-    choice([yes, a], b),
-    choice([no, b], a),
-    choice([no, b], [yes, a]),
+    choice([alwaysTrue, a], b),
+    choice([alwaysFalse, b], a),
+    choice([alwaysFalse, b], [alwaysTrue, a]),
   ],
   'rules of a choice nest': (a, b, c) => [
-    choice([odd, a], [yes, b], c),
-    choice([odd, a], choice([yes, b], c)),
+    choice([isOdd, a], [alwaysTrue, b], c),
+    choice([isOdd, a], choice([alwaysTrue, b], c)),
   ],
   'a choice of nothing is a failure': () => [choice(), fail('no-choice')],
-  'a loop that is never entered does nothing': (a) => [same, loop(no, a, { atMost: 3 })],
+  'a loop that is never entered does nothing': (a) => [
+    identity,
+    loop(alwaysFalse, a, { atMost: 3 }),
+  ],
   'a loop of so many rounds is a sequence': (a) => [
     sequence(a, a),
     loop((_, rounds) => rounds < 2, a, { atMost: 2 }),
@@ -114,7 +117,7 @@ export const laws: Readonly<Record<string, Law>> = {
   ],
   'a loop past its bound fails': (a) => [
     sequence(a, fail('too-many-rounds')),
-    loop(yes, a, { atMost: 1 }),
+    loop(alwaysTrue, a, { atMost: 1 }),
   ],
   'an attempt that catches nothing is its body': (a) => [
     a,

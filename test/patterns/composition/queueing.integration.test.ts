@@ -23,9 +23,9 @@ import {
 import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 import oracle from '../../calibration/composition-times.json' with { type: 'json' };
 import { isFull } from '../../sizes.ts';
-import { estimated, holds, rate, unitMs } from '../services/queue.ts';
+import { estimateOf, holds, rate, unitMs } from '../services/queue.ts';
 
-const worked = (id: string) =>
+const workedExample = (id: string) =>
   oracle.models.find((model) => model.id === id)?.worked as unknown as {
     readonly given: Readonly<Record<string, number | readonly number[]>>;
     readonly result: Readonly<Record<string, number>>;
@@ -71,9 +71,9 @@ function measured(plan: Composition, service: ServiceOptions = {}, fields: Loop[
     return { mean, variance: squares / (times.length - 1), calls };
   });
   return {
-    mean: estimated(figures.map(({ mean }) => mean)),
-    variance: estimated(figures.map(({ variance }) => variance)),
-    calls: estimated(figures.map(({ calls }) => calls)),
+    mean: estimateOf(figures.map(({ mean }) => mean)),
+    variance: estimateOf(figures.map(({ variance }) => variance)),
+    calls: estimateOf(figures.map(({ calls }) => calls)),
   };
 }
 
@@ -82,31 +82,31 @@ const three = [task('one'), task('one'), task('one')] as const;
 describe('the duration of a composition of exponential steps', () => {
   test('in sequence has an Erlang distribution', () => {
     const { mean, variance } = measured(sequence(...three));
-    expect(holds(mean, worked('sequence').result.mean ?? 0)).toBe(true);
-    expect(holds(variance, worked('sequence').result.variance ?? 0)).toBe(true);
+    expect(holds(mean, workedExample('sequence').result.mean ?? 0)).toBe(true);
+    expect(holds(variance, workedExample('sequence').result.variance ?? 0)).toBe(true);
   });
 
   test('in parallel is the harmonic sum', () => {
     const { mean } = measured(parallel(...three));
-    expect(holds(mean, worked('parallel').result.mean ?? 0)).toBe(true);
+    expect(holds(mean, workedExample('parallel').result.mean ?? 0)).toBe(true);
   });
 
   test("in a race is a fraction of one step's", () => {
     const { mean } = measured(race(...three));
-    expect(holds(mean, worked('race').result.mean ?? 0)).toBe(true);
+    expect(holds(mean, workedExample('race').result.mean ?? 0)).toBe(true);
   });
 
   test('in a loop with a fixed exit probability is geometric', () => {
-    const again = attempt(task('one', undefined, () => 'done')).catch(compute(() => 'again'));
-    const plan = loop((data) => data !== 'done', again, { atMost: 1000 });
-    const { given, result } = worked('loop');
+    const retried = attempt(task('one', undefined, () => 'done')).catch(compute(() => 'again'));
+    const plan = loop((data) => data !== 'done', retried, { atMost: 1000 });
+    const { given, result } = workedExample('loop');
     const { calls, mean } = measured(plan, { errorRate: given.q as number });
     expect(holds(calls, result.meanRuns ?? 0)).toBe(true);
     expect(holds(mean, result.meanRuns ?? 0)).toBe(true);
   });
 
   test('by a choice is a mixture', () => {
-    const { given, result } = worked('conditional');
+    const { given, result } = workedExample('conditional');
     const plan = choice([(input) => input === 'one', task('one')], task('two'));
     const weights = given.probabilities as readonly number[];
     const input = { kind: 'values', values: ['one', 'two'], weights } as const;
@@ -118,12 +118,14 @@ describe('the duration of a composition of exponential steps', () => {
     'differs for another distribution or another composition (negative controls)',
     () => {
       const fixed = measured(parallel(...three), { time: constant(unitMs) });
-      expect(holds(fixed.mean, worked('parallel').result.mean ?? 0)).toBe(false);
+      expect(holds(fixed.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
       const two = measured(parallel(task('one'), task('one')));
-      expect(holds(two.mean, worked('parallel').result.mean ?? 0)).toBe(false);
-      expect(holds(measured(race(...three)).mean, worked('sequence').result.mean ?? 0)).toBe(false);
+      expect(holds(two.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
+      expect(holds(measured(race(...three)).mean, workedExample('sequence').result.mean ?? 0)).toBe(
+        false,
+      );
       const steady = measured(sequence(...three), { time: constant(unitMs) });
-      expect(holds(steady.variance, worked('sequence').result.variance ?? 0)).toBe(false);
+      expect(holds(steady.variance, workedExample('sequence').result.variance ?? 0)).toBe(false);
     },
   );
 });

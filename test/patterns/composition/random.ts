@@ -26,7 +26,7 @@ export function hash(text: string): number {
   return (h ^ (h >>> 13)) >>> 0;
 }
 
-const of = (salt: number, data: unknown) => hash(`${salt} ${JSON.stringify(data)}`);
+const saltedHash = (salt: number, data: unknown) => hash(`${salt} ${JSON.stringify(data)}`);
 
 /** Services whose durations in microseconds hardly ever coincide. */
 export function behaviour(seed: number, failPercent: number): Behaviour {
@@ -49,7 +49,7 @@ const errors = fc.constantFrom('e1', 'e2', 'no-choice', 'all-failed', 'too-many-
 /** Compositions of a few parts; `depth` bounds how deeply they nest. */
 export const compositions: fc.Arbitrary<Composition> = fc.letrec<{ plan: Composition }>((tie) => {
   const plan = tie('plan');
-  const few = (min: number) =>
+  const planList = (min: number) =>
     fc.array(plan, { minLength: min, maxLength: 3, depthIdentifier: id });
   return {
     plan: fc.oneof(
@@ -60,25 +60,27 @@ export const compositions: fc.Arbitrary<Composition> = fc.letrec<{ plan: Composi
         arbitrary: fc.tuple(fc.constantFrom(...serviceIds), salts).map(([one, salt]) =>
           task(
             one,
-            (x) => of(salt, x) % 3,
-            (response, x) => [response, of(salt, x) % 5],
+            (x) => saltedHash(salt, x) % 3,
+            (response, x) => [response, saltedHash(salt, x) % 5],
           ),
         ),
       },
-      { weight: 1, arbitrary: salts.map((salt) => compute((x) => of(salt, x) % 10)) },
+      { weight: 1, arbitrary: salts.map((salt) => compute((x) => saltedHash(salt, x) % 10)) },
       {
         weight: 1,
-        arbitrary: salts.map((salt) => wait((x) => constant((of(salt, x) % 999_983) / 1000))),
+        arbitrary: salts.map((salt) =>
+          wait((x) => constant((saltedHash(salt, x) % 999_983) / 1000)),
+        ),
       },
       { weight: 1, arbitrary: fc.constantFrom('e1', 'e2').map((error) => fail(error)) },
-      { weight: 3, arbitrary: few(0).map((steps) => sequence(...steps)) },
-      { weight: 3, arbitrary: few(0).map((branches) => parallel(...branches)) },
-      { weight: 3, arbitrary: few(1).map((branches) => race(...branches)) },
+      { weight: 3, arbitrary: planList(0).map((steps) => sequence(...steps)) },
+      { weight: 3, arbitrary: planList(0).map((branches) => parallel(...branches)) },
+      { weight: 3, arbitrary: planList(1).map((branches) => race(...branches)) },
       {
         weight: 2,
         arbitrary: fc.tuple(plan, plan, salts, fc.boolean()).map(([one, other, salt, full]) => {
-          const first = [(x: unknown) => of(salt, x) % 3 === 0, one] as const;
-          const second = [(x: unknown) => of(salt, x) % 3 === 1, other] as const;
+          const first = [(x: unknown) => saltedHash(salt, x) % 3 === 0, one] as const;
+          const second = [(x: unknown) => saltedHash(salt, x) % 3 === 1, other] as const;
           return full ? choice(first, other) : choice(first, second);
         }),
       },
@@ -86,14 +88,20 @@ export const compositions: fc.Arbitrary<Composition> = fc.letrec<{ plan: Composi
         weight: 2,
         arbitrary: fc
           .tuple(plan, salts, fc.nat(3))
-          .map(([body, salt, atMost]) => loop((x) => of(salt, x) % 3 > 0, body, { atMost })),
+          .map(([body, salt, atMost]) =>
+            loop((x) => saltedHash(salt, x) % 3 > 0, body, { atMost }),
+          ),
       },
       {
         weight: 2,
         arbitrary: fc.tuple(plan, salts, fc.nat(2)).map(([body, salt, concurrency]) =>
-          forEach((x) => Array.from({ length: of(salt, x) % 4 }, (_, index) => index), body, {
-            concurrency,
-          }),
+          forEach(
+            (x) => Array.from({ length: saltedHash(salt, x) % 4 }, (_, index) => index),
+            body,
+            {
+              concurrency,
+            },
+          ),
         ),
       },
       {
@@ -103,7 +111,7 @@ export const compositions: fc.Arbitrary<Composition> = fc.letrec<{ plan: Composi
           .map(([body, error, handler, twice]) => {
             const once =
               error === null ? attempt(body).catch(handler) : attempt(body).catch(error, handler);
-            return twice ? once.catch(compute((x) => of(1, x) % 10)) : once;
+            return twice ? once.catch(compute((x) => saltedHash(1, x) % 10)) : once;
           }),
       },
     ),

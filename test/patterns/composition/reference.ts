@@ -24,7 +24,7 @@ export interface Observed {
   readonly cancelled: readonly string[];
 }
 
-type Then<T> = (value: T) => void;
+type Continuation<T> = (value: T) => void;
 /** The work in progress in a part, with the cancellation handler of each piece. */
 type Scope = Set<() => void>;
 
@@ -33,42 +33,47 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
   let serial = 0;
   let agenda: { readonly at: number; readonly serial: number; readonly run: () => void }[] = [];
   // The items of a forEach start after the current step, and their completions are separate, later events.
-  const starting: (() => void)[] = [];
+  const pendingStarts: (() => void)[] = [];
   const local: (() => void)[] = [];
   const calls: Observed['calls'][number][] = [];
   const cancelled: string[] = [];
   let result: Observed['result'] = 'none';
   let endedAtMs = 0;
 
-  const later = (ms: number, scope: Scope, input: (() => void) | undefined, then: () => void) => {
+  const schedule = (
+    ms: number,
+    scope: Scope,
+    input: (() => void) | undefined,
+    callback: () => void,
+  ) => {
     const entry = {
       at: now + Math.round(ms * 1000),
       serial: serial++,
       run: () => {
-        scope.delete(giveUp);
-        then();
+        scope.delete(cancel);
+        callback();
       },
     };
-    const giveUp = () => {
+    const cancel = () => {
       agenda = agenda.filter((item) => item !== entry);
       input?.();
     };
-    scope.add(giveUp);
+    scope.add(cancel);
     agenda.push(entry);
   };
 
-  const giveUpAll = (scope: Scope) => {
-    for (const giveUp of [...scope]) giveUp();
+  const cancelAll = (scope: Scope) => {
+    for (const cancel of [...scope]) cancel();
     scope.clear();
   };
 
-  const go = (
+  const evaluate = (
     part: Composition,
     x: unknown,
     key: string,
     scope: Scope,
-    result: Then<unknown>,
-    failed: Then<CompositionError>,
+    result: Continuation<unknown>,
+    failed: Continuation<CompositionError>,
   ): void => {
     const d = x as never;
     switch (part.kind) {
@@ -76,7 +81,7 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         const input = part.input === undefined ? x : part.input(d);
         calls.push({ key, service: part.service, input, atMs: now / 1000 });
         const end = behaviour(part.service, input);
-        later(
+        schedule(
           end.ms,
           scope,
           () => cancelled.push(key),
@@ -94,7 +99,7 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         const distribution = typeof part.delay === 'function' ? part.delay(d) : part.delay;
         if (distribution.kind !== 'constant')
           throw new Error('only constant waits have a known end');
-        return later(distribution.ms, scope, undefined, () => result(x));
+        return schedule(distribution.ms, scope, undefined, () => result(x));
       }
       case 'fail':
         return failed(typeof part.error === 'function' ? part.error(d) : part.error);
@@ -102,7 +107,14 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         const step = (index: number, data: unknown): void => {
           const next = part.steps[index];
           if (next === undefined) return result(data);
-          go(next, data, `${key}.${index + 1}`, scope, (value) => step(index + 1, value), failed);
+          evaluate(
+            next,
+            data,
+            `${key}.${index + 1}`,
+            scope,
+            (value) => step(index + 1, value),
+            failed,
+          );
         };
         return step(0, x);
       }
@@ -111,55 +123,62 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         const chosen = found < 0 ? part.otherwise : part.rules[found]?.part;
         if (chosen === undefined) return failed('no-choice');
         const number = found < 0 ? part.rules.length + 1 : found + 1;
-        return go(chosen, x, `${key}.${number}`, scope, result, failed);
+        return evaluate(chosen, x, `${key}.${number}`, scope, result, failed);
       }
       case 'loop': {
         const round = (rounds: number, data: unknown): void => {
           if (!part.while(data as never, rounds)) return result(data);
           if (rounds === part.atMost) return failed('too-many-rounds');
           const next = (value: unknown) => round(rounds + 1, value);
-          go(part.body, data, `${key}.#${rounds + 1}`, scope, next, failed);
+          evaluate(part.body, data, `${key}.#${rounds + 1}`, scope, next, failed);
         };
         return round(0, x);
       }
       case 'attempt': {
-        const catching = (error: CompositionError): void => {
+        const onError = (error: CompositionError): void => {
           const name = typeof error === 'string' ? error : 'all-failed';
           const found = part.catchers.findIndex(({ errors }) => errors?.includes(name) ?? true);
           const handler = part.catchers[found]?.handler;
           if (handler === undefined) return failed(error);
-          go(handler, { error, input: x }, `${key}.${found + 2}`, scope, result, failed);
+          evaluate(handler, { error, input: x }, `${key}.${found + 2}`, scope, result, failed);
         };
-        return go(part.body, x, `${key}.1`, scope, result, catching);
+        return evaluate(part.body, x, `${key}.1`, scope, result, onError);
       }
       case 'parallel':
       case 'race': {
         const isRace = part.kind === 'race';
-        const ends: unknown[] = [];
+        const results: unknown[] = [];
         const inner: Scope = new Set();
-        const giveUp = () => giveUpAll(inner);
-        scope.add(giveUp);
-        let over = false;
-        let open = part.branches.length;
-        const finish = (then: () => void) => {
-          over = true;
-          scope.delete(giveUp);
-          giveUp();
-          then();
+        const cancel = () => cancelAll(inner);
+        scope.add(cancel);
+        let isFinished = false;
+        let remaining = part.branches.length;
+        const finish = (callback: () => void) => {
+          isFinished = true;
+          scope.delete(cancel);
+          cancel();
+          callback();
         };
-        if (open === 0) return finish(() => result([]));
-        const wins = (value: unknown) => finish(() => result(value));
-        const loses = (error: CompositionError) => finish(() => failed(error));
-        const noted = (index: number, then: () => void) => (end: unknown) => {
-          ends[index] = end;
-          open--;
-          if (open === 0) finish(then);
+        if (remaining === 0) return finish(() => result([]));
+        const succeed = (value: unknown) => finish(() => result(value));
+        const fail = (error: CompositionError) => finish(() => failed(error));
+        const recordResult = (index: number, callback: () => void) => (end: unknown) => {
+          results[index] = end;
+          remaining--;
+          if (remaining === 0) finish(callback);
         };
         for (const [index, branch] of part.branches.entries()) {
-          if (over) return;
-          const all = isRace ? () => failed(ends as CompositionError[]) : () => result(ends);
-          const note = noted(index, all);
-          go(branch, x, `${key}.${index + 1}`, inner, isRace ? wins : note, isRace ? note : loses);
+          if (isFinished) return;
+          const all = isRace ? () => failed(results as CompositionError[]) : () => result(results);
+          const note = recordResult(index, all);
+          evaluate(
+            branch,
+            x,
+            `${key}.${index + 1}`,
+            inner,
+            isRace ? succeed : note,
+            isRace ? note : fail,
+          );
         }
         return;
       }
@@ -170,36 +189,36 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         const running = new Map<number, Scope>();
         let next = 0;
         let ended = 0;
-        let over = false;
-        const giveUp = () => {
-          over = true;
-          for (const one of running.values()) local.push(() => giveUpAll(one));
+        let isFinished = false;
+        const cancel = () => {
+          isFinished = true;
+          for (const one of running.values()) local.push(() => cancelAll(one));
         };
-        const finish = (then: () => void) => {
-          scope.delete(giveUp);
-          giveUp();
-          then();
+        const finish = (callback: () => void) => {
+          scope.delete(cancel);
+          cancel();
+          callback();
         };
         const start = (): void => {
           const limit = part.concurrency === 0 ? items.length : part.concurrency;
           while (next < items.length && running.size < limit) {
             const index = next++;
-            const own: Scope = new Set();
-            running.set(index, own);
-            const end = (then: () => void) => () =>
+            const childScope: Scope = new Set();
+            running.set(index, childScope);
+            const end = (callback: () => void) => () =>
               local.push(() => {
-                if (over) return;
+                if (isFinished) return;
                 running.delete(index);
-                then();
+                callback();
               });
             const single = part.body.kind === 'sequence' ? '' : '.1';
             const itemKey = `${key}.${index}:${single}`;
-            starting.push(() =>
-              go(
+            pendingStarts.push(() =>
+              evaluate(
                 part.body,
                 items[index],
                 itemKey,
-                own,
+                childScope,
                 (value) =>
                   end(() => {
                     outputs[index] = value;
@@ -211,47 +230,47 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
             );
           }
         };
-        scope.add(giveUp);
+        scope.add(cancel);
         return start();
       }
     }
   };
 
-  const settle = () => {
+  const drain = () => {
     for (;;) {
-      const next = starting.shift() ?? local.shift();
+      const next = pendingStarts.shift() ?? local.shift();
       if (next === undefined) return;
       next();
     }
   };
 
-  const ends = (end: Observed['result']) => {
+  const results = (end: Observed['result']) => {
     result = end;
     endedAtMs = now / 1000;
   };
   const first = plan.kind === 'sequence' ? '' : '.1';
-  go(
+  evaluate(
     plan,
     data,
     first,
     new Set(),
-    (output) => ends({ output }),
-    (error) => ends({ error }),
+    (output) => results({ output }),
+    (error) => results({ error }),
   );
-  settle();
+  drain();
   for (;;) {
     const [next] = agenda.sort((a, b) => a.at - b.at || a.serial - b.serial);
     if (next === undefined) break;
     agenda = agenda.filter((item) => item !== next);
     now = next.at;
     next.run();
-    settle();
+    drain();
   }
-  const named = (key: string) => key.replaceAll(':.', ':').replace(/^\./, '');
+  const normalizeKey = (key: string) => key.replaceAll(':.', ':').replace(/^\./, '');
   return {
     result,
     endedAtMs,
-    calls: calls.map((call) => ({ ...call, key: named(call.key) })),
-    cancelled: cancelled.map(named).sort(),
+    calls: calls.map((call) => ({ ...call, key: normalizeKey(call.key) })),
+    cancelled: cancelled.map(normalizeKey).sort(),
   };
 }

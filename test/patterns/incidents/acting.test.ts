@@ -11,9 +11,9 @@ import {
   nextAlertState,
 } from '../../../src/patterns/incidents/acting-monitor.ts';
 
-type Given = Readonly<Record<string, string | number>>;
+type ParameterValues = Readonly<Record<string, string | number>>;
 
-const verdicts = (parameters: Given, system = actingSystem) =>
+const verdicts = (parameters: ParameterValues, system = actingSystem) =>
   Object.fromEntries(
     check(system, { parameters: parameters as never }).properties.map(({ name, verdict }) => [
       name,
@@ -42,16 +42,16 @@ describe('for any time series', () => {
 });
 
 describe('while the shop is broken', () => {
-  test.each<[string, Given, string, string]>([
+  test.each<[string, ParameterValues, string, string]>([
     ['calls go there and back for ever', { act: 'failover' }, 'violated', 'holds'],
     ['longer firing changes nothing', { act: 'failover', keepSteps: 3 }, 'violated', 'holds'],
     ['a restart is enough', { act: 'restart' }, 'holds', 'holds'],
     ['refusals keep the alert alive', { act: 'breaker' }, 'holds', 'violated'],
     ['and flap if they do not count', { act: 'breaker', refused: 'ignored' }, 'violated', 'holds'],
-  ])('%s', (_, input, rest, back) => {
+  ])('%s', (_, input, rest, canEnd) => {
     expect(verdicts(input)).toMatchObject({
       'acting comes to rest': rest,
-      'the alert can end': back,
+      'the alert can end': canEnd,
     });
   });
 });

@@ -8,9 +8,9 @@ type Rules = NonNullable<Parameters<typeof variant>[2]['provide']>;
 
 const runCheck = (
   policy: string,
-  more: Readonly<Record<string, unknown>> = {},
+  overrides: Readonly<Record<string, unknown>> = {},
   system: AnySystem = incidentSystem,
-) => check(system, { parameters: { policy, ...more }, maxStates: 20_000 });
+) => check(system, { parameters: { policy, ...overrides }, maxStates: 20_000 });
 
 describe('in every execution', () => {
   test.each(policyNames)('%s alone satisfies its guarantees', (policy) => {
@@ -20,7 +20,7 @@ describe('in every execution', () => {
 });
 
 describe('a missing rule is caught:', () => {
-  const broken: readonly (readonly [rule: string, policy: string, Rules, property: string])[] = [
+  const bugs: readonly (readonly [rule: string, policy: string, Rules, property: string])[] = [
     [
       'attempts are not counted',
       'retry',
@@ -94,7 +94,7 @@ describe('a missing rule is caught:', () => {
     ],
   ];
 
-  test.each(broken)('%s', (_, policy, provide, property) => {
+  test.each(bugs)('%s', (_, policy, provide, property) => {
     const system = variant(incidentSystem as AnySystem, 'broken', { provide });
     const requests = policy.startsWith('retry') ? 1 : 2;
     const { properties } = runCheck(policy, { requests }, system);

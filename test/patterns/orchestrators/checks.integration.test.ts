@@ -30,20 +30,20 @@ describe('in every execution a central orchestrator', () => {
 });
 
 describe('an injected bug is found:', () => {
-  const once = 'every step once';
+  const onceProperty = 'every step once';
   test('a restart forgets logged responses, and repeats the race', () => {
     const recover = (records: readonly unknown[], original: (all: never) => unknown) => {
-      const known = original(records as never) as Recovered;
-      const flows = entriesOf(known.flows).map(([flow, at]) => [flow, { ...at, unheard: [] }]);
-      return { ...known, flows: tableOf(flows as never) };
+      const recovered = original(records as never) as Recovered;
+      const flows = entriesOf(recovered.flows).map(([flow, at]) => [flow, { ...at, unheard: [] }]);
+      return { ...recovered, flows: tableOf(flows as never) };
     };
     const rules = { recover: { 'orchestrator-desk': recover as never } };
-    expect(violated(runCheck({}, { crashes: 1 }, rules))).toEqual([once]);
+    expect(violated(runCheck({}, { crashes: 1 }, rules))).toEqual([onceProperty]);
   });
 
   test('a message is duplicated, and the service ignores its key', () => {
     expect(violated(runCheck({ effects: 'every' }, { crashes: 0, duplication: true }))).toEqual([
-      once,
+      onceProperty,
     ]);
   });
 
@@ -59,11 +59,11 @@ describe('an injected bug is found:', () => {
       const { properties } = run(system, { seed: 1, scenario: 'release', parameters: { deploys } });
       return properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
     };
-    expect(violatedIn('numbered')).toEqual([once]);
+    expect(violatedIn('numbered')).toEqual([onceProperty]);
     expect(violatedIn('named')).toEqual([]);
   });
 
   test('the disk acknowledges a response as durable, and loses it', () => {
-    expect(violated(runCheck({}, { crashes: 1, lostForces: 1 }))).toEqual([once]);
+    expect(violated(runCheck({}, { crashes: 1, lostForces: 1 }))).toEqual([onceProperty]);
   });
 });

@@ -48,11 +48,11 @@ const records: fc.Arbitrary<readonly FlowRecord[]> = fc.array(
 test('a restart recovers the same state whenever the log was compacted, from at most half of the records', () => {
   fc.assert(
     fc.property(records, fc.integer({ min: 1, max: 9 }), (all, compactAfter) => {
-      let known = emptyRecovered;
+      let recovered = emptyRecovered;
       let disk: readonly LogRecord[] = [];
       let log: LocalLog = readLog([], compactAfter);
       for (const one of all) {
-        known = withRecord(known, one);
+        recovered = withRecord(recovered, one);
         disk = [...disk, one];
         log = appendRecord(log, one);
         if (log.left <= 0) {
@@ -61,7 +61,7 @@ test('a restart recovers the same state whenever the log was compacted, from at 
         }
         // The dispatcher's record count equals what a restart would count.
         expect(readLog(disk, compactAfter)).toEqual(log);
-        expect(log.known).toEqual(known);
+        expect(log.known).toEqual(recovered);
         expect(disk.length).toBeLessThanOrEqual(Math.max(compactAfter, 1 + all.length / 2));
       }
     }),
@@ -72,10 +72,10 @@ test('a restart recovers the same state whenever the log was compacted, from at 
 const order = { type: 'REQUEST', service: 'order', call: 'k' };
 
 /** How often an order is started if it is requested at these times with the same key. */
-function begun(remembersMs: number, atMs: readonly number[], faults: readonly Fault[] = []) {
+function countStarts(retentionMs: number, atMs: readonly number[], faults: readonly Fault[] = []) {
   const { metrics, properties } = run(centralOrchestrator as AnySystem, {
     seed: 1,
-    parameters: { remembersMs },
+    parameters: { remembersMs: retentionMs },
     latency: constant(1),
     horizonMs: 20_000,
     faults,
@@ -91,39 +91,42 @@ function begun(remembersMs: number, atMs: readonly number[], faults: readonly Fa
 
 describe('a repeated request for a finished order', () => {
   test('gets the same response forever', () => {
-    expect(begun(0, [0, 1000, 15_000])).toEqual([1, 3]);
+    expect(countStarts(0, [0, 1000, 15_000])).toEqual([1, 3]);
   });
   test('gets the same response for at least the retention time', () => {
-    expect(begun(5000, [0, 4900])).toEqual([1, 2]);
+    expect(countStarts(5000, [0, 4900])).toEqual([1, 2]);
   });
   test('starts a new order after twice that time, whose race may have another winner', () => {
-    expect(begun(5000, [0, 11_000])).toEqual([2, 1, 'every step once']);
+    expect(countStarts(5000, [0, 11_000])).toEqual([2, 1, 'every step once']);
   });
   test('is deduplicated after a crash, too', () => {
     const crash = { fault: 'crash', node: 'orchestrator', atMs: 4000, forMs: 100 } as const;
-    expect(begun(5000, [0, 4900], [crash])).toEqual([1, 2]);
+    expect(countStarts(5000, [0, 4900], [crash])).toEqual([1, 2]);
   });
 });
 
 test('with a retention time for outcomes, the log stays bounded', () => {
-  const mostRecords = (remembersMs: number, compactAfter: number): number => {
+  const maxRecords = (retentionMs: number, compactAfter: number): number => {
     let max = 0;
-    const look = invariant('short', ({ records: of }: { records: (process: string) => never }) => {
-      const { durable } = of('orchestrator/desk') as { durable: readonly LogRecord[] };
-      max = Math.max(max, durable.length);
-      return true;
+    const probe = invariant(
+      'short',
+      ({ records: recordsOf }: { records: (process: string) => never }) => {
+        const { durable } = recordsOf('orchestrator/desk') as { durable: readonly LogRecord[] };
+        max = Math.max(max, durable.length);
+        return true;
+      },
+    );
+    const probedSystem = variant(centralOrchestrator as AnySystem, 'seen', {
+      properties: [probe as never],
     });
-    const looking = variant(centralOrchestrator as AnySystem, 'seen', {
-      properties: [look as never],
-    });
-    run(looking as AnySystem, {
+    run(probedSystem as AnySystem, {
       seed: 1,
       scenario: 'crashes',
-      parameters: { remembersMs, compactAfter },
+      parameters: { remembersMs: retentionMs, compactAfter },
       horizonMs: 2000,
     });
     return max;
   };
-  expect(mostRecords(0, 1_000_000)).toBeGreaterThan(250);
-  expect(mostRecords(100, 50)).toBeLessThan(100);
+  expect(maxRecords(0, 1_000_000)).toBeGreaterThan(250);
+  expect(maxRecords(100, 50)).toBeLessThan(100);
 });

@@ -7,42 +7,42 @@ import { entriesOf, tableOf } from '../../../src/patterns/services/table.ts';
 import { isSame, lateLoser, workflows } from './crashed.ts';
 
 /** Whether, under these rules, every workflow behaves the same at every crash point of its orchestrator. */
-const areSame = (rules?: Variation, compactAfter?: number): boolean => {
+const isCrashTransparent = (rules?: Variation, compactAfter?: number): boolean => {
   const property = fc.property(workflows, (one) => isSame(one, rules, compactAfter));
   return !fc.check(property, { seed: 5, numRuns: 16, examples: [[lateLoser]], endOnFailure: true })
     .failed;
 };
 
 test('a workflow has the same effects wherever its orchestrator crashes', () => {
-  expect(areSame()).toBe(true);
+  expect(isCrashTransparent()).toBe(true);
 });
 
 test('also when the log is compacted all the time', () => {
-  expect(areSame(undefined, 1)).toBe(true);
+  expect(isCrashTransparent(undefined, 1)).toBe(true);
 });
 
 /** Replays the logged responses in a different order than the flow received them. */
-const playedBack = (
-  order: (unheard: readonly LoggedEvent[]) => readonly LoggedEvent[],
+const withReplayOrder = (
+  order: (undelivered: readonly LoggedEvent[]) => readonly LoggedEvent[],
 ): Variation => ({
   recover: {
     'orchestrator-desk': (records, original) => {
-      const known = original(records) as Recovered;
-      const flows = entriesOf(known.flows).map(
+      const recovered = original(records) as Recovered;
+      const flows = entriesOf(recovered.flows).map(
         ([flow, at]) => [flow, { ...at, unheard: order(at.unheard) }] as const,
       );
-      return { ...known, flows: tableOf(flows) };
+      return { ...recovered, flows: tableOf(flows) };
     },
   },
 });
 
 test('which fails if responses are replayed in request order', () => {
-  const byPosition = playedBack((unheard) =>
-    unheard.toSorted((one, other) => (String(one.key) < String(other.key) ? -1 : 1)),
+  const byPosition = withReplayOrder((undelivered) =>
+    undelivered.toSorted((one, other) => (String(one.key) < String(other.key) ? -1 : 1)),
   );
-  expect(areSame(byPosition)).toBe(false);
+  expect(isCrashTransparent(byPosition)).toBe(false);
 });
 
 test('and also if responses are not replayed', () => {
-  expect(areSame(playedBack(() => []))).toBe(false);
+  expect(isCrashTransparent(withReplayOrder(() => []))).toBe(false);
 });

@@ -31,7 +31,7 @@ export interface Observed {
   /** The first response that the caller received. */
   readonly answer: unknown;
   /** The number of decisions in which the orchestrator acted, each of which is a crash point. */
-  readonly acts: number;
+  readonly decisionCount: number;
 }
 
 /** The workflow with idempotent services that respond according to the behaviour. */
@@ -74,22 +74,26 @@ export function observe(system: AnySystem, data: number, faults: readonly Fault[
     faults,
   });
   const effects: string[] = [];
-  const takenBack = new Set<string>();
+  const cancelledKeys = new Set<string>();
   let response: unknown;
-  let acts = 0;
+  let decisionCount = 0;
   for (const { decision, effects: result } of trace) {
     const [first] = result;
     if (first !== undefined && 'process' in first && first.process.startsWith('orchestrator/'))
-      acts++;
+      decisionCount++;
     for (const one of result) {
       if (one.type !== 'mark') continue;
       const { key } = (one.data ?? {}) as { readonly key: string };
       if (one.name === 'effect') effects.push(key);
-      if (one.name === 'call-abandoned') takenBack.add(key);
+      if (one.name === 'call-abandoned') cancelledKeys.add(key);
     }
     if (decision.type === 'deliver' && decision.to === 'client') response ??= decision.message;
   }
-  return { effects: effects.filter((key) => !takenBack.has(key)).sort(), answer: response, acts };
+  return {
+    effects: effects.filter((key) => !cancelledKeys.has(key)).sort(),
+    answer: response,
+    decisionCount,
+  };
 }
 
 /** The orchestrator crashes before or after its nth decision, and restarts immediately. */
@@ -105,20 +109,20 @@ const hasWait = (part: unknown): boolean =>
   ((part as { kind?: string }).kind === 'wait' || Object.values(part).some(hasWait));
 
 /** A workflow, the behaviour of its services, and its input. */
-export interface Called {
+export interface WorkflowCall {
   readonly plan: Composition;
   readonly behave: Behaviour;
   readonly data: number;
 }
 
-export const workflows: fc.Arbitrary<Called> = fc.record({
+export const workflows: fc.Arbitrary<WorkflowCall> = fc.record({
   plan: compositions.filter((plan) => !hasWait(plan)),
   behave: fc.nat(1000).map((seed) => behaviour(seed, 0)),
   data: fc.nat(5),
 });
 
 /** The later branch wins the race, and the other one gets its response while the next step is in progress. */
-export const lateLoser: Called = {
+export const lateLoser: WorkflowCall = {
   plan: sequence(
     race(task('a'), task('b')),
     task('c', undefined, (_, winner) => winner),
@@ -129,15 +133,15 @@ export const lateLoser: Called = {
 
 /** Whether the workflow behaves the same at every crash point of its orchestrator. */
 export function isSame(
-  { plan, behave, data }: Called,
+  { plan, behave, data }: WorkflowCall,
   rules?: Variation,
   compactAfter?: number,
 ): boolean {
   const system = systemOf(plan, behave, rules, compactAfter);
-  const { acts, ...expected } = observe(system, data);
+  const { decisionCount: acts, ...expected } = observe(system, data);
   for (let nth = 2; nth <= acts; nth++)
     for (const moment of ['before', 'after'] as const) {
-      const { acts: _, ...crashed } = observe(system, data, [crash(nth, moment)]);
+      const { decisionCount: _, ...crashed } = observe(system, data, [crash(nth, moment)]);
       if (JSON.stringify(crashed) !== JSON.stringify(expected)) return false;
     }
   return true;

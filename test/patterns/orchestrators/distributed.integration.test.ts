@@ -31,7 +31,7 @@ import { observer } from '../../../src/patterns/orchestrators/distributed-proper
 import { type Command, journalMachine } from '../../../src/patterns/orchestrators/journal.ts';
 
 const none = () => undefined;
-const once = (ms: number) =>
+const idempotent = (ms: number) =>
   ({ time: constant(ms), effects: 'once', answer: () => 'done' }) as const;
 
 /**
@@ -46,11 +46,11 @@ const lateLoser = sequence(
   choice([(winner: string) => winner === 'a', task('c', none)], task('c', none)),
 );
 
-type By = keyof typeof replicationProtocols;
+type Coordination = keyof typeof replicationProtocols;
 
-function orderSystem(coordination: By, rules: Variation = {}): AnySystem {
+function orderSystem(coordination: Coordination, rules: Variation = {}): AnySystem {
   const services = withOrchestrators(
-    defineServices({ a: once(5), b: once(2), c: once(10) }),
+    defineServices({ a: idempotent(5), b: idempotent(2), c: idempotent(10) }),
     { order: lateLoser },
     { coordination },
   );
@@ -82,22 +82,22 @@ function seen(system: AnySystem, faults: readonly Fault[] = []) {
     faults,
   });
   const effects: string[] = [];
-  const acts: number[] = [];
+  const decisionTimes: number[] = [];
   let response: unknown;
   for (const { decision, effects: result, atUs = 0 } of trace) {
     const [first] = result;
     if (first !== undefined && 'process' in first && first.process.startsWith('orchestrator1/'))
-      acts.push(atUs / 1000);
+      decisionTimes.push(atUs / 1000);
     for (const one of result)
       if (one.type === 'mark' && one.name === 'effect')
         effects.push((one.data as { readonly service: string }).service);
     if (decision.type === 'deliver' && decision.to === 'client') response ??= decision.message;
   }
-  return { did: { effects: effects.sort(), answer: response, outcome }, acts };
+  return { did: { effects: effects.sort(), answer: response, outcome }, acts: decisionTimes };
 }
 
 /** Whether each service has the same number of effects wherever the active orchestrator crashes. */
-function isSameEverywhere(coordination: By, rules?: Variation): boolean {
+function isSameEverywhere(coordination: Coordination, rules?: Variation): boolean {
   const system = orderSystem(coordination, rules);
   const { did, acts } = seen(system);
   const during = acts.flatMap((atMs, index) => (atMs >= 300 && atMs < 330 ? index + 1 : []));
@@ -125,7 +125,7 @@ test('which fails if the successor does not replay the logged responses', () => 
 
 describe('a release that was deployed', () => {
   // Under this seed a booking is in progress when the leader crashes.
-  const requested = (coordination: By, deploys: string) => {
+  const requested = (coordination: Coordination, deploys: string) => {
     const parameters = { coordination, deploys };
     const system = distributedOrchestrator as AnySystem;
     const { metrics, properties } = run(system, { seed: 2, scenario: 'release', parameters });
@@ -159,7 +159,7 @@ test.each([
 ] as const)(
   '%s: the leader crashes permanently: %s; it is only paused: %s',
   (coordination, dies, slow) => {
-    const ending = (fault: Fault) => {
+    const outcomeUnder = (fault: Fault) => {
       const { verdict, outcome, properties } = run(distributedOrchestrator as AnySystem, {
         seed: 1,
         scenario: 'quiet',
@@ -171,8 +171,8 @@ test.each([
       return `${verdict} ${violated?.name ?? outcome}`;
     };
     const node = 'orchestrator1';
-    expect(ending({ fault: 'crash', node, atMs: 2000 })).toBe(dies);
-    expect(ending({ fault: 'pause', node, atMs: 2000, forMs: 500 })).toBe(slow);
+    expect(outcomeUnder({ fault: 'crash', node, atMs: 2000 })).toBe(dies);
+    expect(outcomeUnder({ fault: 'pause', node, atMs: 2000, forMs: 500 })).toBe(slow);
   },
 );
 
@@ -180,7 +180,7 @@ describe('replication by atomic commit, model-checked', () => {
   const small = distributedOrchestratorSmall as AnySystem;
   const requested = (
     system: AnySystem,
-    coordination: By,
+    coordination: Coordination,
     timing: 'synchronous' | 'asynchronous',
     crashes: number,
   ) => check(system, { parameters: { coordination }, timing, scope: { crashes } });
@@ -206,16 +206,16 @@ describe('replication by atomic commit, model-checked', () => {
 test('an event of an earlier epoch than the newest claim does not count', () => {
   const machine = journalMachine((command) => mark('proposed', command));
   const journal = createActor(machine, { input: { self: 'orchestrator1' } }).start();
-  const agreed = (command: Command) =>
+  const sendAgreed = (command: Command) =>
     journal.send({ type: 'AGREED', command, from: 'orchestrator1/server' });
   const started = { workflow: 'order', key: 'k', from: 'client', input: null };
   const begin = (epoch: number): Command => {
     return { epoch, flow: 'order:k', event: { record: 'started', flow: 'order:k', started } };
   };
-  agreed({ epoch: 2, claimedBy: 'orchestrator2' });
-  agreed(begin(1));
+  sendAgreed({ epoch: 2, claimedBy: 'orchestrator2' });
+  sendAgreed(begin(1));
   expect(journal.getSnapshot().context.known.flows.size).toBe(0);
-  agreed(begin(2));
+  sendAgreed(begin(2));
   expect(journal.getSnapshot().context.known.flows.size).toBe(1);
 });
 
@@ -229,7 +229,7 @@ test('a booking before any carrier has answered is noticed', () => {
 });
 
 test('a wait that lost its race before a crash is cancelled without calling a service', () => {
-  const services = withOrchestrator(defineServices({ a: once(5) }), {
+  const services = withOrchestrator(defineServices({ a: idempotent(5) }), {
     order: race(task('a', none), wait(constant(5))),
   });
   const client = defineClient(services, [{ type: 'REQUEST', service: 'order', call: 'k' }]);

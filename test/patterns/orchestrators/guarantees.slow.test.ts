@@ -24,9 +24,17 @@ import {
   remainingDelay,
 } from '../../../src/patterns/orchestrators/deadlines.ts';
 import { sampled } from '../../sizes.ts';
-import { crashAt, deployment, engines, once, request, served, shop } from './shop.ts';
+import {
+  crashAt,
+  deployment,
+  engines,
+  idempotentService,
+  request,
+  runOrder,
+  shop,
+} from './shop.ts';
 
-const named = (service: string) =>
+const namedTask = (service: string) =>
   withId(
     service,
     task(service, undefined, () => service),
@@ -36,10 +44,10 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
   const deployed = { operations: [deployment(engine), request()] };
 
   test('a failed atomic step has no effect, although its last request was repeated', () => {
-    const shipping = { ...once(195), script: ['fail', 'reply'] } as const;
+    const shipping = { ...idempotentService(195), script: ['fail', 'reply'] } as const;
     const services = withResources(defineServices({ shipping }), { stock: {} });
     const order = atomic([task('stock')], { last: task('shipping') });
-    expect(served(shop(engine, services, { order }))).toMatchObject({
+    expect(runOrder(shop(engine, services, { order }))).toMatchObject({
       effects: [],
       responses: ['error'],
     });
@@ -47,46 +55,55 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
 
   test('a step in front of a race, or inside its winner, does not change the winner', () => {
     const services = defineServices({
-      post: once(60),
-      courier: once(),
-      'book-post': once(),
-      'book-courier': once(),
-      audit: once(100),
+      post: idempotentService(60),
+      courier: idempotentService(),
+      'book-post': idempotentService(),
+      'book-courier': idempotentService(),
+      audit: idempotentService(100),
     });
     const booking = choice(
-      [(winner: string) => winner === 'post', named('book-post')],
-      named('book-courier'),
+      [(winner: string) => winner === 'post', namedTask('book-post')],
+      namedTask('book-courier'),
     );
     const rest = [booking, withId('rest', wait(constant(500)))];
-    const offers = race(named('post'), named('courier'));
+    const offers = race(namedTask('post'), namedTask('courier'));
     for (const second of [
-      sequence(named('audit'), offers, ...rest),
-      sequence(race(named('post'), sequence(named('audit'), named('courier'))), ...rest),
+      sequence(namedTask('audit'), offers, ...rest),
+      sequence(
+        race(namedTask('post'), sequence(namedTask('audit'), namedTask('courier'))),
+        ...rest,
+      ),
     ]) {
       const system = shop(engine, services, { order: [sequence(offers, ...rest), second] });
-      const { effects } = served(system, { ...deployed, faults: [crashAt(800)] });
+      const { effects } = runOrder(system, { ...deployed, faults: [crashAt(800)] });
       expect(effects.toSorted()).toEqual(['audit', 'book-courier', 'courier', 'post']);
     }
   });
 
   test('a release does not repeat an atomic step that has an id, or whose tasks have ids', () => {
-    const services = withResources(defineServices({ shipping: once(300), audit: once() }), {
-      stock: {},
-    });
+    const services = withResources(
+      defineServices({ shipping: idempotentService(300), audit: idempotentService() }),
+      {
+        stock: {},
+      },
+    );
     for (const sale of [
       withId('sale', atomic([task('stock')], { last: task('shipping') })),
-      atomic([named('stock')], { last: named('shipping') }),
+      atomic([namedTask('stock')], { last: namedTask('shipping') }),
     ]) {
-      const system = shop(engine, services, { order: [sale, sequence(named('audit'), sale)] });
-      const { effects, responses } = served(system, { ...deployed, faults: [crashAt(600)] });
+      const system = shop(engine, services, { order: [sale, sequence(namedTask('audit'), sale)] });
+      const { effects, responses } = runOrder(system, { ...deployed, faults: [crashAt(600)] });
       expect([effects.toSorted(), responses]).toEqual([['audit', 'shipping'], ['ok']]);
     }
   });
 
   test('a release does not run a workflow again whose caller has the response', () => {
-    const services = defineServices({ payments: once(), fees: once() });
-    const order = [sequence(named('payments')), sequence(named('payments'), named('fees'))];
-    const { effects } = served(shop(engine, services, { order }), {
+    const services = defineServices({ payments: idempotentService(), fees: idempotentService() });
+    const order = [
+      sequence(namedTask('payments')),
+      sequence(namedTask('payments'), namedTask('fees')),
+    ];
+    const { effects } = runOrder(shop(engine, services, { order }), {
       ...deployed,
       faults: [crashAt(1500)],
     });
@@ -94,11 +111,11 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
   });
 
   test('a cancelled child stays cancelled', () => {
-    const system = shop(engine, defineServices({ payments: once() }), {
+    const system = shop(engine, defineServices({ payments: idempotentService() }), {
       child: sequence(wait(constant(1500)), task('payments')),
       order: race(task('child'), wait(constant(600))),
     });
-    expect(served(system, { faults: [crashAt(500, 100)] })).toMatchObject({
+    expect(runOrder(system, { faults: [crashAt(500, 100)] })).toMatchObject({
       effects: [],
       responses: ['ok'],
     });
@@ -112,21 +129,24 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
       );
     const system = shop(
       engine,
-      defineServices({ payments: once(), audit: { time: constant(900) } }),
+      defineServices({ payments: idempotentService(), audit: { time: constant(900) } }),
       {
         child: sequence(wait(constant(1500)), task('payments')),
-        order: [orderWith(named('child')), orderWith(sequence(named('audit'), named('child')))],
+        order: [
+          orderWith(namedTask('child')),
+          orderWith(sequence(namedTask('audit'), namedTask('child'))),
+        ],
       },
     );
-    expect(served(system, { ...deployed, faults: [crashAt(500)] }).effects).toEqual([]);
+    expect(runOrder(system, { ...deployed, faults: [crashAt(500)] }).effects).toEqual([]);
   });
 
   test('a timer keeps its deadline, also behind a step that a release has inserted', () => {
-    const services = defineServices({ audit: once(), sale: once(0) });
-    const first = sequence(withId('offer', wait(constant(1000))), named('sale'));
-    const system = shop(engine, services, { order: [first, sequence(named('audit'), first)] });
+    const services = defineServices({ audit: idempotentService(), sale: idempotentService(0) });
+    const first = sequence(withId('offer', wait(constant(1000))), namedTask('sale'));
+    const system = shop(engine, services, { order: [first, sequence(namedTask('audit'), first)] });
     for (const operations of [[request()], deployed.operations]) {
-      const soldAtMs = served(system, { operations, faults: [crashAt(800)] }).effectsAtMs.at(-1);
+      const soldAtMs = runOrder(system, { operations, faults: [crashAt(800)] }).effectsAtMs.at(-1);
       expect(soldAtMs).toBeGreaterThan(1400);
       expect(soldAtMs).toBeLessThan(1550);
     }
@@ -137,33 +157,43 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
       sequence(wait(constant(200)), task('late')),
       sequence(wait(constant(150)), task('early')),
     );
-    const system = shop(engine, defineServices({ late: once(), early: once() }), { order });
-    expect(served(system, { faults: [crashAt(500, 600)] }).effects[0]).toBe('early');
+    const system = shop(
+      engine,
+      defineServices({ late: idempotentService(), early: idempotentService() }),
+      { order },
+    );
+    expect(runOrder(system, { faults: [crashAt(500, 600)] }).effects[0]).toBe('early');
   });
 
   test('a service serves a direct caller after a workflow has used it', () => {
-    const system = shop(engine, defineServices({ stock: once() }), { order: task('stock') });
+    const system = shop(engine, defineServices({ stock: idempotentService() }), {
+      order: task('stock'),
+    });
     const operations = [request(), request('stock', 800, 'clerk', 'other')];
-    expect(served(system, { operations }).responses).toEqual(['ok', 'ok']);
+    expect(runOrder(system, { operations }).responses).toEqual(['ok', 'ok']);
   });
 
   test('a single request at the very beginning is served', () => {
-    const system = shop(engine, defineServices({ mail: once() }), { order: task('mail') });
-    expect(served(system, { operations: [request('order', 0)] }).responses).toEqual(['ok']);
+    const system = shop(engine, defineServices({ mail: idempotentService() }), {
+      order: task('mail'),
+    });
+    expect(runOrder(system, { operations: [request('order', 0)] }).responses).toEqual(['ok']);
   });
 
   test('the failure of a service that ignores keys is unknown if the request was repeated', () => {
     const errorAfter = (ms: number) => {
       const mail = { time: constant(ms), effects: 'every', script: ['fail', 'reply'] } as const;
-      return served(shop(engine, defineServices({ mail }), { order: task('mail') })).responses;
+      return runOrder(shop(engine, defineServices({ mail }), { order: task('mail') })).responses;
     };
     expect([errorAfter(20), errorAfter(250)]).toEqual([['error'], ['outcome-unknown']]);
   });
 });
 
 test('a single request that arrives while the leader is dead is served by the next one', () => {
-  const system = shop('raft', defineServices({ mail: once() }), { order: task('mail') });
-  expect(served(system, { faults: [crashAt(390, 5000)] }).responses).toEqual(['ok']);
+  const system = shop('raft', defineServices({ mail: idempotentService() }), {
+    order: task('mail'),
+  });
+  expect(runOrder(system, { faults: [crashAt(390, 5000)] }).responses).toEqual(['ok']);
 });
 
 test.each([

@@ -22,13 +22,13 @@ import {
   withOrchestrators,
 } from '../../../src/patterns/index.ts';
 
-const once = { time: constant(5), effects: 'once', answer: () => 'done' } as const;
+const idempotent = { time: constant(5), effects: 'once', answer: () => 'done' } as const;
 const stuck = 'order:k:2';
 
 /** Two steps; the service of the second never responds. */
 function shop(deploys: readonly OperatorAct[] = []): AnySystem {
   const services = withOrchestrator(
-    defineServices({ stock: once, payments: once }),
+    defineServices({ stock: idempotent, payments: idempotent }),
     { order: sequence(task('stock'), task('payments')) },
     { again: constant(10_000), deploys },
   );
@@ -40,9 +40,9 @@ function shop(deploys: readonly OperatorAct[] = []): AnySystem {
   }) as AnySystem;
 }
 
-const away = { fault: 'crash', node: 'payments', atMs: 0 } as const;
+const paymentsDown = { fault: 'crash', node: 'payments', atMs: 0 } as const;
 
-function acted(act: OperatorAct, faults: readonly Fault[] = [away]) {
+function runAction(action: OperatorAct, faults: readonly Fault[] = [paymentsDown]) {
   const { trace } = run(shop(), {
     seed: 1,
     latency: constant(1),
@@ -55,7 +55,7 @@ function acted(act: OperatorAct, faults: readonly Fault[] = [away]) {
         operation: { type: 'REQUEST', service: 'order', call: 'k' },
         afterMs: 0,
       },
-      { process: 'orchestrator/desk', operation: act, afterMs: 500 },
+      { process: 'orchestrator/desk', operation: action, afterMs: 500 },
     ],
     faults,
   });
@@ -72,46 +72,46 @@ function acted(act: OperatorAct, faults: readonly Fault[] = [away]) {
 
 describe('an order that waits for an unavailable service', () => {
   test('is listed', () => {
-    const { marks } = acted({ type: 'LIST_WORKFLOWS' });
+    const { marks } = runAction({ type: 'LIST_WORKFLOWS' });
     expect(marks).toContainEqual(
       expect.objectContaining({ name: 'open-workflows', data: { flows: ['order:k'] } }),
     );
   });
 
   test('ends when the step is skipped, with the output of the operator', () => {
-    const { answer } = acted({ type: 'SKIP_STEP', step: stuck, output: 'by hand' });
+    const { answer } = runAction({ type: 'SKIP_STEP', step: stuck, output: 'by hand' });
     expect(answer).toMatchObject({ type: 'reply', output: 'by hand' });
   });
 
   test('can be cancelled, and its caller is notified', () => {
-    const { answer } = acted({ type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'k' });
+    const { answer } = runAction({ type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'k' });
     expect(answer).toMatchObject({ type: 'failed', error: 'cancelled' });
   });
 
   test('resumes immediately if the step is retried after the service has recovered', () => {
-    const back = [{ ...away, forMs: 300 }];
-    expect(acted({ type: 'RETRY_STEP', step: stuck }, back).answer).toMatchObject({
+    const temporaryCrash = [{ ...paymentsDown, forMs: 300 }];
+    expect(runAction({ type: 'RETRY_STEP', step: stuck }, temporaryCrash).answer).toMatchObject({
       type: 'reply',
       output: 'done',
     });
-    expect(acted({ type: 'LIST_WORKFLOWS' }, back).answer).toBeUndefined();
+    expect(runAction({ type: 'LIST_WORKFLOWS' }, temporaryCrash).answer).toBeUndefined();
   });
 });
 
 test.each<OperatorAct>([
   { type: 'SKIP_STEP', step: stuck, output: 'by hand' },
   { type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'k' },
-])('an acknowledged $type survives a crash at any moment', (act) => {
-  const { answer, trace } = acted(act);
-  const acts = trace.filter(({ effects }) =>
+])('an acknowledged $type survives a crash at any moment', (action) => {
+  const { answer, trace } = runAction(action);
+  const orchestratorSteps = trace.filter(({ effects }) =>
     effects.some((effect) => 'process' in effect && effect.process.startsWith('orchestrator/')),
   );
   let acknowledged = 0;
-  for (let nth = 1; nth <= acts.length; nth++)
+  for (let nth = 1; nth <= orchestratorSteps.length; nth++)
     for (const moment of ['before', 'after'] as const) {
       const point = { moment, nth, any: 'decision' } as const;
       const crash: Fault = { fault: 'crash', node: 'orchestrator', point, forMs: 20 };
-      const found = acted(act, [away, crash]);
+      const found = runAction(action, [paymentsDown, crash]);
       if (!found.marks.some(({ name }) => name === 'returned')) continue;
       acknowledged++;
       expect(found.answer, `${moment} ${nth}`).toEqual(answer);
@@ -120,17 +120,17 @@ test.each<OperatorAct>([
 });
 
 test.each([0, 1])('a skip that races with the response does no harm, %i crashes', (crashes) => {
-  const ends = alwaysPossible('an order that began ends', ({ all }) => {
-    const desk = (all as readonly ProcessView[]).find(
+  const alwaysEnds = alwaysPossible('an order that began ends', ({ all }) => {
+    const dispatcher = (all as readonly ProcessView[]).find(
       ({ address }) => address === 'orchestrator/desk',
     );
-    if (desk?.up !== true) return false;
-    const { flows, outcomes } = desk.context as OrchestratorContext;
+    if (dispatcher?.up !== true) return false;
+    const { flows, outcomes } = dispatcher.context as OrchestratorContext;
     // Without a crash the order is never lost before it begins.
     return flows.size === 0 && (crashes > 0 || outcomes.size === 1);
   });
   const skips = shop([{ type: 'SKIP_STEP', step: stuck }]);
-  const system = variant(skips, 'checked', { properties: [ends as never] });
+  const system = variant(skips, 'checked', { properties: [alwaysEnds as never] });
   expect(check(system as AnySystem, { scope: { crashes } }).verdict).toBe('holds');
 });
 
@@ -138,7 +138,7 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
   'several orchestrators with %s',
   (coordination) => {
     const services = withOrchestrators(
-      defineServices({ stock: once, payments: once }),
+      defineServices({ stock: idempotent, payments: idempotent }),
       { order: sequence(task('stock'), task('payments')) },
       { coordination, again: constant(10_000), deploys: [] },
     );
@@ -148,7 +148,7 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
     });
     const first = 'orchestrator1';
 
-    function actedThere(act: OperatorAct, faults: readonly Fault[] = [away]) {
+    function runActionReplicated(action: OperatorAct, faults: readonly Fault[] = [paymentsDown]) {
       const { trace } = run(system, {
         seed: 1,
         latency: constant(1),
@@ -161,14 +161,14 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
             operation: { type: 'REQUEST', service: 'order', call: 'k' },
             afterMs: 400,
           },
-          { process: `${first}/journal`, operation: act, afterMs: 800 },
+          { process: `${first}/journal`, operation: action, afterMs: 800 },
         ],
         faults,
       });
       const response = trace.flatMap(({ decision }) =>
         decision.type === 'deliver' && decision.to === 'client' ? [decision.message] : [],
       )[0];
-      const own = trace.filter(({ effects }) =>
+      const orchestratorSteps = trace.filter(({ effects }) =>
         effects.some((effect) => 'process' in effect && effect.process.startsWith(`${first}/`)),
       );
       const marks = trace.flatMap(({ effects }) =>
@@ -177,11 +177,11 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
       const isReturned = marks.some(
         ({ name, process }) => name === 'returned' && process === `${first}/journal`,
       );
-      return { answer: response, own, marks, isReturned };
+      return { answer: response, own: orchestratorSteps, marks, isReturned };
     }
 
     test('list their workflows', () => {
-      const { marks, isReturned } = actedThere({ type: 'LIST_WORKFLOWS' });
+      const { marks, isReturned } = runActionReplicated({ type: 'LIST_WORKFLOWS' });
       expect(isReturned).toBe(true);
       expect(marks).toContainEqual(
         expect.objectContaining({ name: 'open-workflows', data: { flows: ['order:k'] } }),
@@ -189,21 +189,26 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
     });
 
     test('immediately retry a step whose service has recovered', () => {
-      const { answer } = actedThere({ type: 'RETRY_STEP', step: stuck }, [{ ...away, forMs: 700 }]);
+      const { answer } = runActionReplicated({ type: 'RETRY_STEP', step: stuck }, [
+        { ...paymentsDown, forMs: 700 },
+      ]);
       expect(answer).toMatchObject({ type: 'reply', output: 'done' });
     });
 
     test.each<[OperatorAct, object]>([
       [{ type: 'SKIP_STEP', step: stuck, output: 'by hand' }, { output: 'by hand' }],
       [{ type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'k' }, { error: 'cancelled' }],
-    ])('an acknowledged %j survives the crash of the orchestrator', (act, expected) => {
-      const { answer, own } = actedThere(act);
+    ])('an acknowledged %j survives the crash of the orchestrator', (action, expected) => {
+      const { answer, own } = runActionReplicated(action);
       expect(answer).toMatchObject(expected);
       const invoked = own.findIndex(({ decision }) => decision.type === 'invoke');
       let acknowledged = 0;
       for (let nth = invoked + 1; nth <= invoked + 12; nth++) {
         const point = { moment: 'after', nth, any: 'decision' } as const;
-        const found = actedThere(act, [away, { fault: 'crash', node: first, point }]);
+        const found = runActionReplicated(action, [
+          paymentsDown,
+          { fault: 'crash', node: first, point },
+        ]);
         if (!found.isReturned) continue;
         acknowledged++;
         expect(found.answer, `after ${nth}`).toMatchObject(expected);

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { assign } from 'xstate';
 import type { Variation } from '../../../src/index.ts';
 import { type Case, cases } from './oracle/cases.ts';
-import { compared } from './oracle/compared.ts';
+import { compareWithOracle } from './oracle/compared.ts';
 import { type Program, workflowOf } from './oracle/programs.ts';
 import { survey } from './oracle/survey.ts';
 
@@ -18,7 +18,7 @@ test('a seeded sample agrees with the oracle, except that 2PC blocks and 3PC div
 const name = '';
 const task = (service: 'fast' | 'slow'): Program => ({ name, kind: 'task', service });
 const crash = (afterMs: number, node = 1) => ({ node, afterMs, forMs: 5 });
-const quiet: Omit<Case, 'program'> = {
+const baseCase: Omit<Case, 'program'> = {
   coordination: 'central',
   policies: 'none',
   seed: 1,
@@ -35,13 +35,13 @@ test('the transaction of a cancelled child blocks if the only orchestrator crash
   const [cancelled] = fc
     .sample(cases, { seed: 14, numRuns: 1000 })
     .filter(({ seed }) => seed === 995904);
-  expect(compared(cancelled as Case)).toMatchObject({
+  expect(compareWithOracle(cancelled as Case)).toMatchObject({
     result: 'blocked',
     responses: ['cancelled'],
   });
 });
 
-const nothing = assign({}) as never;
+const noop = assign({}) as never;
 
 test.each<[string, Program, Partial<Case>, NonNullable<Variation['provide']>]>([
   [
@@ -54,7 +54,7 @@ test.each<[string, Program, Partial<Case>, NonNullable<Variation['provide']>]>([
     'the log is not replayed',
     { name, kind: 'race', parts: [task('slow'), task('fast')] },
     { crashes: [crash(50)] },
-    { 'orchestrator-desk': { guards: { canPlay: () => false }, actions: { catchUp: nothing } } },
+    { 'orchestrator-desk': { guards: { canPlay: () => false }, actions: { catchUp: noop } } },
   ],
   [
     'a child cannot be cancelled after a failover',
@@ -66,18 +66,18 @@ test.each<[string, Program, Partial<Case>, NonNullable<Variation['provide']>]>([
     'unfinished workflows are not resumed',
     task('slow'),
     { crashes: [crash(30)] },
-    { 'orchestrator-desk': { actions: { startAgain: nothing } } },
+    { 'orchestrator-desk': { actions: { startAgain: noop } } },
   ],
   [
     'a request before the first election is dropped',
     task('fast'),
     { coordination: 'paxos', isEarly: true },
-    { journal: { actions: { keepRequest: nothing } } },
+    { journal: { actions: { keepRequest: noop } } },
   ],
 ])('the oracle notices when %s', (_, body, changes, provide) => {
   const runs = [1, 2, 3, 4, 5, 6, 7, 8].map((seed): Case => {
-    return { ...quiet, ...changes, seed, program: workflowOf(body) };
+    return { ...baseCase, ...changes, seed, program: workflowOf(body) };
   });
-  expect(runs.map((run) => compared(run).result)).toEqual(runs.map(() => 'agrees'));
-  expect(runs.some((run) => compared(run, { provide }).result !== 'agrees')).toBe(true);
+  expect(runs.map((run) => compareWithOracle(run).result)).toEqual(runs.map(() => 'agrees'));
+  expect(runs.some((run) => compareWithOracle(run, { provide }).result !== 'agrees')).toBe(true);
 });

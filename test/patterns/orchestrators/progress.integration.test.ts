@@ -27,7 +27,7 @@ import {
   withOrchestrator,
   withOrchestrators,
 } from '../../../src/patterns/index.ts';
-import { crashAt, engines, once, served, shop } from './shop.ts';
+import { crashAt, engines, idempotentService, runOrder, shop } from './shop.ts';
 
 const neverResumes = (system: unknown) =>
   variant(system as AnySystem, 'never-resumes', {
@@ -35,26 +35,30 @@ const neverResumes = (system: unknown) =>
   }) as AnySystem;
 
 describe.each(engines)('a system without `settled` under %s', (engine) => {
-  const mailing = (ms: number, order = task('mail') as never) =>
-    shop(engine, defineServices({ mail: once(ms) }), { order });
-  const ending = (system: AnySystem, faults: readonly never[] = []) => {
-    const { verdict, outcome, reason } = served(system, { faults }).done;
+  const mailSystem = (ms: number, order = task('mail') as never) =>
+    shop(engine, defineServices({ mail: idempotentService(ms) }), { order });
+  const outcomeOf = (system: AnySystem, faults: readonly never[] = []) => {
+    const { verdict, outcome, reason } = runOrder(system, { faults }).done;
     return [verdict, outcome, reason];
   };
   const unfinished = 'the workflow order:k is unfinished';
 
   test('is stuck if the engine does not resume its workflow', () => {
     const crash = [crashAt(500)] as never[];
-    expect(ending(neverResumes(mailing(300)), crash)).toEqual(['violated', 'stuck', unfinished]);
-    expect(ending(mailing(300), crash)[0]).toBe('holds');
+    expect(outcomeOf(neverResumes(mailSystem(300)), crash)).toEqual([
+      'violated',
+      'stuck',
+      unfinished,
+    ]);
+    expect(outcomeOf(mailSystem(300), crash)[0]).toBe('holds');
   });
 
   test('may wait for a timer, for a service that works, and for one that is down', () => {
     const down = [{ fault: 'crash', node: 'mail', atMs: 0 }] as never[];
     expect([
-      ending(mailing(20, wait(constant(60_000)) as never)),
-      ending(mailing(60_000)),
-      ending(mailing(20), down),
+      outcomeOf(mailSystem(20, wait(constant(60_000)) as never)),
+      outcomeOf(mailSystem(60_000)),
+      outcomeOf(mailSystem(20), down),
     ]).toEqual(
       ['a timer is running', 'mail is working on a call', 'mail is down'].map((reason) => [
         'holds',
@@ -65,16 +69,16 @@ describe.each(engines)('a system without `settled` under %s', (engine) => {
   });
 
   test('is not stuck while it advances, wherever the run ends', () => {
-    const system = mailing(1, loop(() => true, task('mail'), { atMost: 1000 }) as never);
+    const system = mailSystem(1, loop(() => true, task('mail'), { atMost: 1000 }) as never);
     for (const horizonMs of [1903, 1906, 1909])
-      expect(served(system, { horizonMs }).done.outcome).not.toBe('stuck');
+      expect(runOrder(system, { horizonMs }).done.outcome).not.toBe('stuck');
   });
 });
 
 test.each(['raft', 'paxos', '2pc', '3pc'] as const)(
   'under %s a run that has used up its bound on epochs is blocked, not stuck',
   (coordination) => {
-    const services = defineServices({ mail: once(300) });
+    const services = defineServices({ mail: idempotentService(300) });
     const all = withOrchestrators(services, { order: task('mail') }, { coordination, epochs: 1 });
     const client = defineClient(all, [{ type: 'REQUEST', service: 'order', call: 'k' }]);
     const system = defineSystem({ name: 'bounded', nodes: () => ({ client, ...all.nodes }) });
@@ -90,21 +94,23 @@ test.each(['raft', 'paxos', '2pc', '3pc'] as const)(
 );
 
 test('a run that ends within the drain period is unknown, not stuck', () => {
-  const system = shop('raft', defineServices({ mail: once(300) }), { order: task('mail') });
-  const { done } = served(neverResumes(system), { faults: [crashAt(500)], horizonMs: 1200 });
+  const system = shop('raft', defineServices({ mail: idempotentService(300) }), {
+    order: task('mail'),
+  });
+  const { done } = runOrder(neverResumes(system), { faults: [crashAt(500)], horizonMs: 1200 });
   expect([done.verdict, done.outcome]).toEqual(['unknown', 'unknown']);
 });
 
 test('a silent machine of the user is a reason to wait, unless the system says that it has not settled', () => {
-  const desk = defineProcess({ machine: createMachine({ id: 'deaf', on: { call: {} } }) });
-  const nodes = { mail: defineNode({ processes: { desk } }) };
+  const dispatcher = defineProcess({ machine: createMachine({ id: 'deaf', on: { call: {} } }) });
+  const nodes = { mail: defineNode({ processes: { desk: dispatcher } }) };
   const system = shop(
     'central',
     { ...defineServices({ mail: {} }), nodes },
     { order: task('mail') },
   );
   const outcomes = [system, { ...system, settled: () => false }].map(
-    (item) => served(item).done.outcome,
+    (item) => runOrder(item).done.outcome,
   );
   expect(outcomes).toEqual(['blocked', 'stuck']);
 });
@@ -122,14 +128,14 @@ test('fuzzing finds that in a few runs', () => {
 
 describe.each(['composition', 'central', 'raft'] as const)('soundness under %s', (host) => {
   const flow = sequence(forEach(() => [1], task('mail')));
-  const deaf = createMachine({ id: 'deaf', on: { call: {} } });
+  const ignoresCalls = createMachine({ id: 'deaf', on: { call: {} } });
 
-  function violated(isDeaf: boolean): readonly string[] {
+  function violated(isUnresponsive: boolean): readonly string[] {
     const { nodes, ...registry } = defineServices({ mail: { effects: 'once' } });
-    const desk = defineProcess({ machine: deaf });
+    const dispatcher = defineProcess({ machine: ignoresCalls });
     const base = {
       ...registry,
-      nodes: isDeaf ? { mail: defineNode({ processes: { desk } }) } : nodes,
+      nodes: isUnresponsive ? { mail: defineNode({ processes: { desk: dispatcher } }) } : nodes,
     };
     const cluster = { orchestrators: 2, epochs: 2, heartbeatMs: 0 };
     const all = {

@@ -20,7 +20,7 @@ import {
 export const engines = ['central', 'raft', 'paxos', '2pc', '3pc'] as const;
 export type Engine = (typeof engines)[number];
 
-export const once = (ms = 20) => ({ time: constant(ms), effects: 'once' }) as const;
+export const idempotentService = (ms = 20) => ({ time: constant(ms), effects: 'once' }) as const;
 
 export const request = (service = 'order', afterMs = 400, process = 'client', call = 'k') => {
   return { process, operation: { type: 'REQUEST', service, call, input: 'pen' }, afterMs };
@@ -51,7 +51,7 @@ export function shop(
   }) as AnySystem;
 }
 
-export function served(system: AnySystem, options: Partial<RunOptions> = {}) {
+export function runOrder(system: AnySystem, options: Partial<RunOptions> = {}) {
   const result = run(system, {
     seed: 1,
     latency: constant(5),

@@ -12,7 +12,7 @@ import {
 
 const options = { threshold: 3, heartbeatMs: 50, pauseMs: 0 };
 
-function heardAfter(intervalsMs: readonly number[]): Heartbeats {
+function heartbeatsWith(intervalsMs: readonly number[]): Heartbeats {
   let now = 0;
   let received = withHeartbeat(undefined, { from: 'a', now }, options);
   for (const interval of intervalsMs) {
@@ -31,22 +31,24 @@ describe('the suspicion timeout', () => {
   test('follows the mean and deviation of the last hundred intervals', () => {
     const intervals = Array.from({ length: 150 }, (_, index) => (index % 2 === 0 ? 40 : 60));
     // 3.0902: the one-sided quantile of 0.999 in any table of the normal distribution.
-    expect(suspicionTimeoutMs(heardAfter(intervals), options)).toBeCloseTo(50 + 10 * 3.0902, 2);
+    expect(suspicionTimeoutMs(heartbeatsWith(intervals), options)).toBeCloseTo(50 + 10 * 3.0902, 2);
   });
 
   test('grows on a network that has become slower', () => {
-    const slower = heardAfter([...Array(100).fill(50), ...Array(200).fill(90)]);
+    const slower = heartbeatsWith([...Array(100).fill(50), ...Array(200).fill(90)]);
     expect(suspicionTimeoutMs(slower, options)).toBeGreaterThan(90);
   });
 
   test('hardly grows if the peer was down in between', () => {
-    const before = heardAfter(Array(120).fill(50));
-    const back = withHeartbeat(before, { from: 'a', now: before.lastMs + 5000 }, options);
-    expect(suspicionTimeoutMs(back, options) - suspicionTimeoutMs(before, options)).toBeLessThan(1);
+    const before = heartbeatsWith(Array(120).fill(50));
+    const afterGap = withHeartbeat(before, { from: 'a', now: before.lastMs + 5000 }, options);
+    expect(
+      suspicionTimeoutMs(afterGap, options) - suspicionTimeoutMs(before, options),
+    ).toBeLessThan(1);
   });
 
   test('depends only on heartbeats of the same node', () => {
-    const before = heardAfter([50, 50]);
+    const before = heartbeatsWith([50, 50]);
     expect(withHeartbeat(before, { from: 'b', now: 1 }, options).intervalsMs).toEqual([]);
   });
 });
@@ -56,7 +58,7 @@ const system = distributedOrchestrator as AnySystem;
 test.each(['raft', 'paxos', '3pc'])(
   'orchestrators with %s fail over sooner with the φ detector, with the same effects',
   (coordination) => {
-    const tookOverMs = (detector: string) => {
+    const takeoverMs = (detector: string) => {
       const { verdict, metrics, trace } = run(system, {
         seed: 1,
         parameters: { coordination, detector },
@@ -69,7 +71,7 @@ test.each(['raft', 'paxos', '3pc'])(
         effects.some((effect) => effect.type === 'mark' && effect.name === 'took-over');
       return (trace.findLast(isTakeover)?.atUs ?? 0) / 1000;
     };
-    expect(tookOverMs('phi')).toBeLessThan(tookOverMs('timeout'));
+    expect(takeoverMs('phi')).toBeLessThan(takeoverMs('timeout'));
   },
 );
 

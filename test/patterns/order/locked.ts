@@ -14,7 +14,7 @@ export interface Observed {
   /** The longest time from a service's prepare until it learns the outcome; infinite if it never does. */
   readonly lockedMs: number;
   /** The time from the start of the workflow until all prepared services know the outcome. */
-  readonly knownMs: number;
+  readonly decisionKnownMs: number;
   /** The orchestrator that runs the order, and the indices of its decisions for it. */
   readonly node: string;
   readonly acts: readonly number[];
@@ -41,8 +41,8 @@ export function observe(
     ],
     trace: true,
   });
-  const held = new Map<string, number>();
-  let [lockedMs, startedMs, knownMs] = [0, 0, 0];
+  const lockedSince = new Map<string, number>();
+  let [lockedMs, startedMs, decisionKnownMs] = [0, 0, 0];
   let node = '';
   for (const { atUs = 0, effects } of trace) {
     const atMs = atUs / 1000;
@@ -53,35 +53,35 @@ export function observe(
         startedMs ||= atMs;
         node ||= process.split('/')[0] as string;
       }
-      if (effect.name === 'held') held.set(process, atMs);
-      const since = held.get(process);
+      if (effect.name === 'held') lockedSince.set(process, atMs);
+      const since = lockedSince.get(process);
       if (since === undefined || !['confirmed', 'undone'].includes(effect.name)) continue;
-      held.delete(process);
+      lockedSince.delete(process);
       lockedMs = Math.max(lockedMs, atMs - since);
-      knownMs = atMs - startedMs;
+      decisionKnownMs = atMs - startedMs;
     }
   }
   // A crash point counts the decisions of its node.
-  const own = trace.filter(({ effects: [first] }) => {
+  const orchestratorSteps = trace.filter(({ effects: [first] }) => {
     return first !== undefined && 'process' in first && first.process.startsWith(`${node}/`);
   });
-  const acts = own.flatMap(({ atUs = 0 }, index) =>
-    atUs / 1000 >= startedMs && atUs / 1000 <= startedMs + knownMs ? [index + 1] : [],
+  const acts = orchestratorSteps.flatMap(({ atUs = 0 }, index) =>
+    atUs / 1000 >= startedMs && atUs / 1000 <= startedMs + decisionKnownMs ? [index + 1] : [],
   );
   return {
     violated: properties.flatMap((property) =>
       property.verdict === 'violated' ? [property.name] : [],
     ),
     outcome,
-    lockedMs: held.size > 0 ? Number.POSITIVE_INFINITY : lockedMs,
-    knownMs,
+    lockedMs: lockedSince.size > 0 ? Number.POSITIVE_INFINITY : lockedMs,
+    decisionKnownMs,
     node,
     acts,
   };
 }
 
 /** The results if the active orchestrator crashes before or after each of its decisions. */
-export function crashedEverywhere(parameters: Parameters, forMs?: number): readonly Observed[] {
+export function crashAtEveryPoint(parameters: Parameters, forMs?: number): readonly Observed[] {
   const { node, acts } = observe(parameters);
   return acts.flatMap((nth) =>
     (['before', 'after'] as const).map((moment) => {

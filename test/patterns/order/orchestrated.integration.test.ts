@@ -14,11 +14,11 @@ import {
   withResources,
 } from '../../../src/patterns/index.ts';
 import { orderNodes } from '../../../src/patterns/order/orchestrated.ts';
-import { crashedEverywhere, observe } from './locked.ts';
+import { crashAtEveryPoint, observe } from './locked.ts';
 
 type Settings = Readonly<Record<string, string | number>>;
 
-const ways = ['saga', '2pc'] as const;
+const protocols = ['saga', '2pc'] as const;
 const violated = (properties: readonly { readonly name: string; readonly verdict: string }[]) =>
   properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 
@@ -28,7 +28,7 @@ function runCheck(system: AnySystem, parameters: Settings, scope = {}) {
 }
 
 describe('in every execution', () => {
-  test.each(ways)('with one orchestrator and one crash, %s is atomic', (spans) => {
+  test.each(protocols)('with one orchestrator and one crash, %s is atomic', (spans) => {
     expect(runCheck(orchestratedOrder as AnySystem, { spans })).toEqual(['holds', true, []]);
   });
 
@@ -63,7 +63,7 @@ describe('reserved units stay locked', () => {
   test.each(['raft', 'paxos'])(
     'for at most one election with %s, wherever the active orchestrator crashes',
     (coordination) => {
-      const all = crashedEverywhere({ coordination });
+      const all = crashAtEveryPoint({ coordination });
       expect(all.length).toBeGreaterThan(20);
       expect(all.flatMap(({ violated }) => violated)).toEqual([]);
       const longestMs = Math.max(...all.map(({ lockedMs }) => lockedMs));
@@ -75,7 +75,7 @@ describe('reserved units stay locked', () => {
   test('for the whole downtime of a single orchestrator', () => {
     const longest = (forMs?: number) =>
       Math.max(
-        ...crashedEverywhere({ coordination: 'central' }, forMs).map((item) => item.lockedMs),
+        ...crashAtEveryPoint({ coordination: 'central' }, forMs).map((item) => item.lockedMs),
       );
     expect(longest()).toBe(Number.POSITIVE_INFINITY);
     expect(longest(500)).toBeGreaterThanOrEqual(500);
@@ -85,9 +85,9 @@ describe('reserved units stay locked', () => {
 
 test('replication adds two message delays to each response', () => {
   // Five sequential messages: the prepare round trip, the call to shipping and its response, and the decision.
-  expect(observe({ coordination: 'central' }).knownMs).toBe(5);
-  expect(observe({ coordination: 'raft' }).knownMs).toBe(5 + 2 * 2);
-  expect(observe({ coordination: 'paxos' }).knownMs).toBe(5 + 2 * 2);
+  expect(observe({ coordination: 'central' }).decisionKnownMs).toBe(5);
+  expect(observe({ coordination: 'raft' }).decisionKnownMs).toBe(5 + 2 * 2);
+  expect(observe({ coordination: 'paxos' }).decisionKnownMs).toBe(5 + 2 * 2);
 });
 
 test('without a last resource it takes one message more than Paxos Commit, which takes four', () => {
@@ -97,8 +97,8 @@ test('without a last resource it takes one message more than Paxos Commit, which
     nodes: (input: Parameters<typeof orderNodes>[0]) => orderNodes(input, order),
     properties: [],
   } as unknown as AnySystem;
-  expect(observe({ coordination: 'paxos' }, [], system).knownMs).toBe(4 + 1);
-  expect(observe({ coordination: 'central' }, [], system).knownMs).toBe(3);
+  expect(observe({ coordination: 'paxos' }, [], system).decisionKnownMs).toBe(4 + 1);
+  expect(observe({ coordination: 'central' }, [], system).decisionKnownMs).toBe(3);
 });
 
 describe('an order that is cancelled', () => {
@@ -162,7 +162,7 @@ describe('invalid input is reported:', () => {
       () => withResources(defineServices({}), { stock: { units: 0 } }),
       'units is 0; it must be a whole number, 1 or more',
     ],
-  ])('%o', (make, reason) => {
-    expect(make).toThrow(reason);
+  ])('%o', (create, reason) => {
+    expect(create).toThrow(reason);
   });
 });

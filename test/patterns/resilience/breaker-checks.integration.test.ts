@@ -23,43 +23,49 @@ import {
   guarded,
 } from '../../../src/patterns/resilience/index.ts';
 import { defineServices, type ServiceMessage } from '../../../src/patterns/services/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { contextOf, guardedSystem, isIn, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedSystem, isIn } from './guarded-calls.ts';
 
 const scope = { crashes: 0, loss: false, duplication: false };
 const name = 'circuit-breaker';
-const of = (view: Seen) => contextOf<BreakerContext>(view, name);
-const out = (view: Seen) =>
-  of(view)?.admitted.filter((item) => item.epoch === of(view)?.epoch) ?? [];
+const breakerContext = (view: CallsView) => contextOf<BreakerContext>(view, name);
+const out = (view: CallsView) =>
+  breakerContext(view)?.admitted.filter((item) => item.epoch === breakerContext(view)?.epoch) ?? [];
 const states = ['closed', 'open', 'halfOpen'] as const;
-const stateOf = (view: Seen) => states.find((state) => isIn(view, name, state));
+const stateOf = (view: CallsView) => states.find((state) => isIn(view, name, state));
 
 const promises = (permits: number) => [
-  transition<Seen>('open admits no call', (before, after) => {
+  transition<CallsView>('open admits no call', (before, after) => {
     if (stateOf(after) !== 'open') return true;
-    const known = of(before)?.admitted ?? [];
-    return (of(after)?.admitted ?? []).every((item) => known.some(({ key }) => key === item.key));
+    const admittedBefore = breakerContext(before)?.admitted ?? [];
+    return (breakerContext(after)?.admitted ?? []).every((item) =>
+      admittedBefore.some(({ key }) => key === item.key),
+    );
   }),
-  invariant<Seen>('no more probes than permits', (view) => {
+  invariant<CallsView>('no more probes than permits', (view) => {
     if (stateOf(view) !== 'halfOpen') return true;
-    const { good = 0, bad = 0 } = of(view)?.probes ?? {};
+    const { good = 0, bad = 0 } = breakerContext(view)?.probes ?? {};
     return out(view).length + good + bad <= permits;
   }),
-  transition<Seen>('a verdict comes of a call of its epoch', (before, after) => {
+  transition<CallsView>('a verdict comes of a call of its epoch', (before, after) => {
     const [from, to] = [stateOf(before), stateOf(after)];
     if (from === to || from === 'open') return true;
     return out(before).length > 0;
   }),
-  transition<Seen>('a late result is counted nowhere', (before, after) => {
-    if (stateOf(before) !== stateOf(after) || of(before)?.epoch !== of(after)?.epoch) return true;
+  transition<CallsView>('a late result is counted nowhere', (before, after) => {
+    if (
+      stateOf(before) !== stateOf(after) ||
+      breakerContext(before)?.epoch !== breakerContext(after)?.epoch
+    )
+      return true;
     const left = out(before).length - out(after).length;
-    const counts = (view: Seen) => {
-      const { probes, window } = of(view) as BreakerContext;
+    const counts = (view: CallsView) => {
+      const { probes, window } = breakerContext(view) as BreakerContext;
       return probes.good + probes.bad + (window[0]?.total ?? 0);
     };
     return counts(after) - counts(before) <= Math.max(0, left);
   }),
-  ...states.map((state) => reachable<Seen>(`is ${state}`, (view) => stateOf(view) === state)),
+  ...states.map((state) => reachable<CallsView>(`is ${state}`, (view) => stateOf(view) === state)),
 ];
 
 const checkConfig = (options: BreakerOptions, keys: readonly string[]): CheckConfig => ({
@@ -76,7 +82,7 @@ const three = checkConfig({}, ['a', 'b', 'c']);
 const probes = checkConfig({ permits: 2, mayFail: 1 }, ['a', 'b', 'c']);
 
 /** Sends requests forever, and eventually abandons those without a response. */
-const persistentCaller = (ask: (key: string) => readonly unknown[]) =>
+const persistentCaller = (sendRequest: (key: string) => readonly unknown[]) =>
   defineProcess({
     machine: setup({
       types: {
@@ -85,7 +91,7 @@ const persistentCaller = (ask: (key: string) => readonly unknown[]) =>
       },
       actions: {
         ask: enqueueActions(({ event, enqueue }) => {
-          for (const one of ask((event as { readonly key: string }).key))
+          for (const one of sendRequest((event as { readonly key: string }).key))
             enqueue.emit(one as never);
         }),
       },
@@ -139,18 +145,22 @@ function live(options: BreakerOptions): AnySystem {
     circuitBreaker({ window, ...options }),
   ]);
   /** Cancels its previous request with that key, which may never get a response. */
-  const ask = (key: string) => [cancel('service', key), call('service', key)];
-  const moods = ['ANSWER', 'FAIL', 'SWALLOW'] as const;
-  const desk = defineProcess({
+  const sendRequest = (key: string) => [cancel('service', key), call('service', key)];
+  const behaviours = ['ANSWER', 'FAIL', 'SWALLOW'] as const;
+  const dispatcher = defineProcess({
     machine: unreliableService,
-    choices: moods.map((type) => ({ event: { type } })),
+    choices: behaviours.map((type) => ({ event: { type } })),
   });
   return defineSystem({
     name: 'asks-for-ever',
     // All on one node, so that no messages accumulate in flight.
     nodes: () => ({
       service: defineNode({
-        processes: { asker: persistentCaller(ask), ...processes, desk } as never,
+        processes: {
+          asker: persistentCaller(sendRequest),
+          ...processes,
+          desk: dispatcher,
+        } as never,
         families,
       }),
     }),
@@ -199,7 +209,7 @@ describe('in every execution a circuit breaker', () => {
 describe('a circuit breaker with a missing rule is caught:', () => {
   const rules = (guards: object, actions: object = {}) =>
     ({ [name]: { guards, actions } }) as never;
-  describeBroken([
+  describeBugs([
     [
       'a late result counts',
       rules({ isOfAnotherEpoch: () => false }),

@@ -24,19 +24,19 @@ export function breakerReference(
     if (openUntil !== undefined) {
       probes.push(fails);
       if (probes.length < permits) return response;
-      const bad = probes.filter(Boolean).length;
+      const failedProbes = probes.filter(Boolean).length;
       probes = [];
       closedResults = [];
-      openUntil = bad > mayFail ? at + openMs : undefined;
+      openUntil = failedProbes > mayFail ? at + openMs : undefined;
       return response;
     }
     closedResults.push(fails);
     const last = 'row' in rule ? closedResults.slice(-rule.row) : closedResults.slice(-rule.size);
-    const isBad =
+    const shouldOpen =
       'row' in rule
         ? last.length === rule.row && last.every(Boolean)
         : last.length === rule.size && last.filter(Boolean).length >= rule.failures;
-    if (fails && isBad) openUntil = at + openMs;
+    if (fails && shouldOpen) openUntil = at + openMs;
     return response;
   });
 }

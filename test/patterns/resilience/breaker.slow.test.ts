@@ -12,9 +12,9 @@ import {
   retry,
 } from '../../../src/patterns/resilience/index.ts';
 import { breakerReference } from './breaker-reference.ts';
-import { called } from './guarded-calls.ts';
+import { simulateCalls } from './guarded-calls.ts';
 
-const open = constant(100);
+const openDuration = constant(100);
 
 /** Calls whose input says whether they fail, and the outcome of each. */
 function ended(
@@ -22,7 +22,7 @@ function ended(
   calls: readonly (readonly [atMs: number, fails: boolean])[],
   timeMs = 0,
 ): readonly string[] {
-  const { ends } = called(
+  const { ends } = simulateCalls(
     [circuitBreaker(options)],
     {
       time: constant(timeMs),
@@ -31,8 +31,8 @@ function ended(
     },
     calls.map(([at, fails], index) => [`c${index}`, at, fails ? 'bad' : 'good'] as const),
   );
-  const of = new Map(ends.map((line) => line.split(' ') as [string, string]));
-  return calls.map((_, index) => of.get(`c${index}`) ?? 'nothing');
+  const outcomes = new Map(ends.map((line) => line.split(' ') as [string, string]));
+  return calls.map((_, index) => outcomes.get(`c${index}`) ?? 'nothing');
 }
 
 describe('a circuit breaker', () => {
@@ -111,7 +111,7 @@ describe('a circuit breaker', () => {
 
   test('stays open longer each time, if so configured, until it has closed', () => {
     const growing = (times: number) => constant(100 * times);
-    const { marks } = called(
+    const { marks } = simulateCalls(
       [circuitBreaker({ window: { kind: 'consecutive', failures: 1 }, open: growing })],
       { refuses: (input) => (input === 'bad' ? 'error' : undefined) },
       [
@@ -134,8 +134,8 @@ describe('a circuit breaker', () => {
 
   test('ignores errors that it does not handle, both closed and half-open', () => {
     const window = { kind: 'consecutive', failures: 1 } as const;
-    const observed = called(
-      [circuitBreaker({ window, open, on: ['error'] })],
+    const observed = simulateCalls(
+      [circuitBreaker({ window, open: openDuration, on: ['error'] })],
       { refuses: (input) => (typeof input === 'string' ? input : undefined) },
       [
         ['a', 0, 'mistake'],
@@ -157,8 +157,14 @@ describe('a circuit breaker', () => {
   test('does not count a late result, as libraries do', () => {
     // `slow` is admitted while the breaker is closed, and succeeds when it is half-open, before any probe.
     const late = (tagged: boolean) =>
-      called(
-        [circuitBreaker({ window: { kind: 'consecutive', failures: 1 }, open, tagged })],
+      simulateCalls(
+        [
+          circuitBreaker({
+            window: { kind: 'consecutive', failures: 1 },
+            open: openDuration,
+            tagged,
+          }),
+        ],
         {
           time: (input) => constant(input === 'slow' ? 120 : 1),
           concurrency: 2,
@@ -175,11 +181,11 @@ describe('a circuit breaker', () => {
 
   test('opens again when a probe is lost, and without a watchdog never does', () => {
     const lost = (probe: BreakerOptions['probe']) =>
-      called(
+      simulateCalls(
         [
           circuitBreaker({
             window: { kind: 'consecutive', failures: 1 },
-            open,
+            open: openDuration,
             probe: probe ?? null,
           }),
         ],
@@ -212,19 +218,19 @@ describe('a circuit breaker', () => {
 });
 
 describe('retry and breaker', () => {
-  const twice = retry({ attempts: 3, backoff: { kind: 'constant', ms: 0 } });
-  const four = circuitBreaker({
+  const retryPolicy = retry({ attempts: 3, backoff: { kind: 'constant', ms: 0 } });
+  const breakerOfFour = circuitBreaker({
     window: { kind: 'consecutive', failures: 4 },
     open: constant(1e9),
   });
   const calls = Array.from({ length: 5 }, (_, index) => [`c${index}`, index * 10] as const);
 
   test.each([
-    ['retry(circuit-breaker(service))', [twice, four], 4],
-    ['circuit-breaker(retry(service))', [four, twice], 12],
+    ['retry(circuit-breaker(service))', [retryPolicy, breakerOfFour], 4],
+    ['circuit-breaker(retry(service))', [breakerOfFour, retryPolicy], 12],
   ] as const)('%s', (order, policies, expected) => {
     expect(describePolicies(policies)).toBe(order);
-    expect(called(policies, { script: ['fail'] }, calls).arrivals).toHaveLength(expected);
+    expect(simulateCalls(policies, { script: ['fail'] }, calls).arrivals).toHaveLength(expected);
   });
 });
 

@@ -18,7 +18,7 @@ export function expectSound({ system, scope }: CheckConfig, states = 100_000): n
 }
 
 /** Expects the checker to find each bug in its configuration, with a counterexample that replays. */
-export function describeBroken(
+export function describeBugs(
   bugs: readonly (readonly [name: string, Rules, CheckConfig, property: string])[],
 ): void {
   test.each(bugs)('%s', (_, provide, { system, scope }, property) => {

@@ -9,30 +9,30 @@ import {
   bulkhead,
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { called, contextOf, guardedSystem, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedSystem, simulateCalls } from './guarded-calls.ts';
 
 /** The reference model: for each call in arrival order, when it starts or why it is rejected. */
 function bulkheadReference(
   { limit, queue, waitMs }: { limit: number; queue: number; waitMs: number },
   calls: readonly (readonly [atMs: number, takesMs: number])[],
 ): readonly { readonly starts?: number; readonly ends: string; readonly at: number }[] {
-  const known: { at: number; starts?: number; gone: number; ends: string }[] = [];
-  for (const [at, takes] of calls) {
-    const held = known.filter((item) => item.ends !== 'bulkhead-full' && item.gone > at);
-    const working = held.filter((item) => item.starts !== undefined && item.starts <= at);
-    if (working.length >= limit && held.length - working.length >= queue) {
-      known.push({ at, gone: at, ends: 'bulkhead-full' });
+  const entries: { at: number; starts?: number; leftAt: number; ends: string }[] = [];
+  for (const [at, durationMs] of calls) {
+    const present = entries.filter((item) => item.ends !== 'bulkhead-full' && item.leftAt > at);
+    const working = present.filter((item) => item.starts !== undefined && item.starts <= at);
+    if (working.length >= limit && present.length - working.length >= queue) {
+      entries.push({ at, leftAt: at, ends: 'bulkhead-full' });
       continue;
     }
     // The call gets the first permit that the earlier calls release.
-    const started = known.filter((item) => item.starts !== undefined);
-    const ends = started.map(({ gone }) => gone).sort((a, b) => b - a);
+    const started = entries.filter((item) => item.starts !== undefined);
+    const ends = started.map(({ leftAt: gone }) => gone).sort((a, b) => b - a);
     const starts = started.length < limit ? at : Math.max(at, ends[limit - 1] ?? at);
-    if (starts - at > waitMs) known.push({ at, gone: at + waitMs, ends: 'bulkhead-waited' });
-    else known.push({ at, starts, gone: starts + takes, ends: 'reply' });
+    if (starts - at > waitMs) entries.push({ at, leftAt: at + waitMs, ends: 'bulkhead-waited' });
+    else entries.push({ at, starts, leftAt: starts + durationMs, ends: 'reply' });
   }
-  return known.map(({ starts, gone, ends }) => ({
+  return entries.map(({ starts, leftAt: gone, ends }) => ({
     ...(starts === undefined ? {} : { starts }),
     ends,
     at: gone,
@@ -50,15 +50,15 @@ describe('a bulkhead', () => {
       fc.property(calls, sizes, fc.nat(60), (gaps, { limit, queue }, wait) => {
         let at = 0;
         // Offset by hundredths and thousandths, so that no two events coincide.
-        const provided = gaps.map(([gap, takes], index) => {
+        const provided = gaps.map(([gap, durationMs], index) => {
           at += gap + 1;
-          return [at + index / 100, takes + ((index * 7) % 100) / 1000] as const;
+          return [at + index / 100, durationMs + ((index * 7) % 100) / 1000] as const;
         });
         const waitMs = wait + 0.503;
-        const observed = called(
+        const observed = simulateCalls(
           [bulkhead({ limit, queue, waitsAtMost: constant(waitMs) })],
           { time: (input) => constant(input as number), concurrency: 50 },
-          provided.map(([time, takes], index) => [`c${index}`, time, takes] as const),
+          provided.map(([time, durationMs], index) => [`c${index}`, time, durationMs] as const),
         );
         const round = (ms: number) => Math.round(ms * 1000);
         const text = bulkheadReference({ limit, queue, waitMs }, provided);
@@ -77,7 +77,7 @@ describe('a bulkhead', () => {
   });
 
   test('frees no permit for an orphaned call, but frees the queue slot of a waiting one', () => {
-    const { ends, arrivals } = called(
+    const { ends, arrivals } = simulateCalls(
       [timeout({ after: constant(15) }), bulkhead({ limit: 1, queue: 2 })],
       { time: constant(40), concurrency: 9 },
       [
@@ -101,22 +101,28 @@ describe('a bulkhead', () => {
   });
 });
 
-const of = (view: Seen) => contextOf<BulkheadContext>(view, 'bulkhead');
+const bulkheadContext = (view: CallsView) => contextOf<BulkheadContext>(view, 'bulkhead');
 const promises = (limit: number, queue: number) => [
-  invariant<Seen>('no more out than permits', (view) => (of(view)?.using.length ?? 0) <= limit),
-  invariant<Seen>(
+  invariant<CallsView>(
+    'no more out than permits',
+    (view) => (bulkheadContext(view)?.using.length ?? 0) <= limit,
+  ),
+  invariant<CallsView>(
     'no more waiting than places',
-    (view) => (of(view)?.waiting.length ?? 0) <= queue,
+    (view) => (bulkheadContext(view)?.waiting.length ?? 0) <= queue,
   ),
-  invariant<Seen>(
+  invariant<CallsView>(
     'no permit free while calls wait',
-    (view) => of(view)?.waiting.length === 0 || of(view)?.using.length === limit,
+    (view) =>
+      bulkheadContext(view)?.waiting.length === 0 || bulkheadContext(view)?.using.length === limit,
   ),
-  transition<Seen>('started in order of arrival', (before, after) => {
-    const keys = (view: Seen) => of(view)?.waiting.map(({ key }) => key) ?? [];
-    const used = (of(after)?.using ?? []).map(({ key }) => key);
+  transition<CallsView>('started in order of arrival', (before, after) => {
+    const keys = (view: CallsView) => bulkheadContext(view)?.waiting.map(({ key }) => key) ?? [];
+    const used = (bulkheadContext(after)?.using ?? []).map(({ key }) => key);
     const started = keys(before).filter((key) => used.includes(key));
-    const fresh = used.filter((key) => !(of(before)?.using ?? []).some((item) => item.key === key));
+    const fresh = used.filter(
+      (key) => !(bulkheadContext(before)?.using ?? []).some((item) => item.key === key),
+    );
     // No call starts before the head of the queue, whether it is queued or new.
     return (
       started.every((key, index) => keys(before)[index] === key) &&
@@ -145,7 +151,7 @@ test('in every execution a bulkhead satisfies its guarantees', () => {
 describe('a bulkhead with a missing rule is caught:', () => {
   const guards = (rules: object) => ({ bulkhead: { guards: rules } }) as never;
   const actions = (rules: object) => ({ bulkhead: { actions: rules } }) as never;
-  describeBroken([
+  describeBugs([
     [
       'a permit for everybody',
       guards({ hasPermit: () => true }),

@@ -26,31 +26,31 @@ import {
 import type { CheckConfig } from './broken.ts';
 
 /** A finished call: its start time, its end time, and `reply` or the error. */
-export type Ended = readonly [askedMs: number, endedMs: number, how: string];
+export type FinishedCall = readonly [askedMs: number, endedMs: number, how: string];
 
 interface Observed {
-  readonly log: readonly Ended[];
+  readonly log: readonly FinishedCall[];
 }
 
-type Ask = { readonly type: 'REQUEST'; readonly call: string };
-type Events = (Received<ServiceMessage> | Ask) & { readonly now: number };
+type Request = { readonly type: 'REQUEST'; readonly call: string };
+type Events = (Received<ServiceMessage> | Request) & { readonly now: number };
 
 const service = 'service';
 
 /**
  * Checks every execution of `calls` calls within `ticks` ticks of 10 ms. `allows` validates the outcomes of the
- * finished calls. Each outcome in `comesTo` must be reachable, or the check would be vacuous.
+ * finished calls. Each outcome in `reaches` must be reachable, or the check would be vacuous.
  */
-export function timedCheckConfig(of: {
+export function timedCheckConfig(spec: {
   readonly policy: Policy;
   readonly service: ServiceOptions;
   readonly calls: number;
   readonly ticks: number;
-  readonly allows: (log: readonly Ended[]) => boolean;
-  readonly comesTo: Readonly<Record<string, (log: readonly Ended[]) => boolean>>;
+  readonly allows: (log: readonly FinishedCall[]) => boolean;
+  readonly reaches: Readonly<Record<string, (log: readonly FinishedCall[]) => boolean>>;
 }): CheckConfig {
-  const services = defineServices({ service: of.service });
-  const { processes, families, call } = guarded(services, [of.policy]);
+  const services = defineServices({ service: spec.service });
+  const { processes, families, call } = guarded(services, [spec.policy]);
   const machine = setup({
     types: {
       context: {} as { readonly askedMs: number },
@@ -58,12 +58,12 @@ export function timedCheckConfig(of: {
       emitted: {} as Effect<ServiceMessage>,
     },
     actions: {
-      ask: emit(({ event }) => call(service, (event as Ask).call)),
+      ask: emit(({ event }) => call(service, (event as Request).call)),
       noteTime: assign({ askedMs: ({ event }) => event.now }),
       noteEnd: emit(({ context: { askedMs }, event }) => {
         const response = event as Received<ServiceMessage> & Events;
-        const how = response.type === 'failed' ? response.error : 'reply';
-        const ended: Ended = [askedMs, event.now, how];
+        const outcome = response.type === 'failed' ? response.error : 'reply';
+        const ended: FinishedCall = [askedMs, event.now, outcome];
         return mark('returned', { ended });
       }),
       // Finished calls are recorded only in the log.
@@ -86,11 +86,11 @@ export function timedCheckConfig(of: {
   const client = defineProcess({
     machine,
     clock: true,
-    operations: Array.from({ length: of.calls }, (_, index) => {
+    operations: Array.from({ length: spec.calls }, (_, index) => {
       return { type: 'REQUEST', call: `c${index + 1}` } as never;
     }),
   });
-  type Seen = View<never, Observed, never>;
+  type CallsView = View<never, Observed, never>;
   const system = defineSystem({
     name: 'clocked-calls',
     nodes: () => ({
@@ -105,14 +105,16 @@ export function timedCheckConfig(of: {
       initial: { log: [] } as Observed,
       on: (observed: Observed, { name, data }: ObservedMark) =>
         name === 'returned'
-          ? { log: [...observed.log, (data as { readonly ended: Ended }).ended] }
+          ? { log: [...observed.log, (data as { readonly ended: FinishedCall }).ended] }
           : observed,
     },
     properties: () =>
       [
-        invariant<Seen>('as the reference allows', ({ observed }) => of.allows(observed.log)),
-        ...Object.entries(of.comesTo).map(([name, comes]) =>
-          reachable<Seen>(name, ({ observed }) => comes(observed.log)),
+        invariant<CallsView>('as the reference allows', ({ observed }) =>
+          spec.allows(observed.log),
+        ),
+        ...Object.entries(spec.reaches).map(([name, isReached]) =>
+          reachable<CallsView>(name, ({ observed }) => isReached(observed.log)),
         ),
       ] as never,
   } as never) as unknown as AnySystem;
@@ -121,7 +123,7 @@ export function timedCheckConfig(of: {
     loss: false,
     duplication: false,
     tickMs: 10,
-    ticks: of.ticks,
+    ticks: spec.ticks,
     latency: '0',
     forceLatency: 0,
   };

@@ -8,12 +8,18 @@ import {
   retry,
 } from '../../../src/patterns/resilience/index.ts';
 import { defineServices } from '../../../src/patterns/services/index.ts';
-import { type Estimated, estimated } from '../services/queue.ts';
+import { type Estimate, estimateOf } from '../services/queue.ts';
 
 const seeds = 20;
 
 /** Each of `callers` makes `calls` sequential calls, which fail with probability `p`. */
-function runs(policies: readonly Policy[], p: number, calls: number, callers: number, of: string) {
+function runs(
+  policies: readonly Policy[],
+  p: number,
+  calls: number,
+  callers: number,
+  seedPrefix: string,
+) {
   const services = defineServices({ service: { errorRate: p, concurrency: 1e6 } });
   const system = defineSystem({
     name: 'counted',
@@ -33,26 +39,26 @@ function runs(policies: readonly Policy[], p: number, calls: number, callers: nu
   };
   return Array.from({ length: seeds }, (_, index) =>
     run(system, {
-      seed: `${of}/${index + 1}`,
+      seed: `${seedPrefix}/${index + 1}`,
       workload: [workload],
       latency: constant(0),
       forceLatency: constant(0),
       horizonMs: 1e9,
       // The trace is needed only for marks, which are not read for retry.
-      trace: of !== 'retry',
+      trace: seedPrefix !== 'retry',
     }),
   );
 }
 
 /** The mean number of attempts per call and the failure rate, with at most `n` attempts. */
-export function countedRetry(p: number, n: number, calls: number) {
+export function measureRetry(p: number, n: number, calls: number) {
   const policy = retry({ attempts: n, backoff: { kind: 'constant', ms: 0 } });
   const result = runs([policy], p, calls, 1, 'retry').map(
     ({ metrics: { operations } }) => operations,
   );
   return {
-    meanAttempts: estimated(result.map(({ attempts, arrived }) => attempts / arrived)),
-    probabilityOfFailure: estimated(result.map(({ errors, arrived }) => errors / arrived)),
+    meanAttempts: estimateOf(result.map(({ attempts, arrived }) => attempts / arrived)),
+    probabilityOfFailure: estimateOf(result.map(({ errors, arrived }) => errors / arrived)),
   };
 }
 
@@ -70,7 +76,7 @@ function eventsOf(result: ReturnType<typeof run>): ReadonlyMap<string, readonly 
 }
 
 /** The number of calls until `n` consecutive failures open the breaker, averaged over each run's first `cycles`. */
-export function countedRow(p: number, n: number, calls: number, cycles: number): Estimated {
+export function measureConsecutive(p: number, n: number, calls: number, cycles: number): Estimate {
   const policy = circuitBreaker({
     window: { kind: 'consecutive', failures: n },
     // The breaker is half-open by the next call, so a probe can close it and counting restarts.
@@ -97,26 +103,26 @@ export function countedRow(p: number, n: number, calls: number, cycles: number):
     const first = counts.slice(0, cycles);
     return first.reduce((sum, item) => sum + item, 0) / cycles;
   });
-  return estimated(means);
+  return estimateOf(means);
 }
 
 /** The fraction of breakers that open on the call that first fills their window of `size` calls. */
-export function countedFirstWindow(
+export function measureFirstWindow(
   p: number,
   size: number,
   ratio: number,
   callers: number,
-  more: BreakerOptions = {},
-): Estimated {
+  overrides: BreakerOptions = {},
+): Estimate {
   const policy = circuitBreaker({
     window: { kind: 'count', size, ratio },
     onSuccess: true,
     open: constant(1e6),
-    ...more,
+    ...overrides,
   });
   const shares = runs([policy], p, size, callers, 'window').map((result) => {
     const opened = [...eventsOf(result).values()].filter((names) => names.includes('opened'));
     return opened.length / callers;
   });
-  return estimated(shares);
+  return estimateOf(shares);
 }

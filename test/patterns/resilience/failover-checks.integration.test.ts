@@ -16,51 +16,52 @@ import {
   type Target,
 } from '../../../src/patterns/resilience/index.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { contextOf, guardedServices, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedServices } from './guarded-calls.ts';
 
 const scope = { crashes: 0, loss: false, duplication: false };
-const of = (view: Seen) => contextOf<FailoverContext>(view, 'failover');
-const targets = (view: Seen) => of(view)?.targets ?? [];
-const calls = (view: Seen) => of(view)?.calls ?? [];
-const ejected = (view: Seen) => targets(view).filter(({ isEjected }) => isEjected).length;
-const isWell = ({ isEjected, isDown }: Target) => !isEjected && !isDown;
+const failoverContext = (view: CallsView) => contextOf<FailoverContext>(view, 'failover');
+const targets = (view: CallsView) => failoverContext(view)?.targets ?? [];
+const calls = (view: CallsView) => failoverContext(view)?.calls ?? [];
+const ejected = (view: CallsView) => targets(view).filter(({ isEjected }) => isEjected).length;
+const isHealthy = ({ isEjected, isDown }: Target) => !isEjected && !isDown;
 const results = ({ window }: Target) => window.reduce((sum, { total }) => sum + total, 0);
 
 const promises = (max: number, attempts: number) => [
-  invariant<Seen>('no more ejected than the share says', (view) => ejected(view) <= max),
-  invariant<Seen>('a call goes to each target once', (view) =>
+  invariant<CallsView>('no more ejected than the share says', (view) => ejected(view) <= max),
+  invariant<CallsView>('a call goes to each target once', (view) =>
     calls(view).every(
       ({ tried }) => new Set(tried).size === tried.length && tried.length <= attempts,
     ),
   ),
-  transition<Seen>('calls go to who is well, if anybody is', (before, after) =>
+  transition<CallsView>('calls go to who is well, if anybody is', (before, after) =>
     calls(after).every(({ key, tried }) => {
-      const known = calls(before).find((candidate) => candidate.key === key)?.tried.length ?? 0;
-      if (tried.length === known) return true;
+      const triedBefore =
+        calls(before).find((candidate) => candidate.key === key)?.tried.length ?? 0;
+      if (tried.length === triedBefore) return true;
       const existing = targets(before).find(({ name }) => name === tried.at(-1));
-      return (existing !== undefined && isWell(existing)) || !targets(before).some(isWell);
+      return (existing !== undefined && isHealthy(existing)) || !targets(before).some(isHealthy);
     }),
   ),
-  transition<Seen>('a result counts in the stay of its call', (before, after) =>
+  transition<CallsView>('a result counts in the stay of its call', (before, after) =>
     targets(after).every((target, index) => {
-      const then = targets(before)[index] as Target;
-      if (results(target) <= results(then)) return true;
+      const previous = targets(before)[index] as Target;
+      if (results(target) <= results(previous)) return true;
       return calls(before).some(
-        ({ tried, epoch }) => tried.at(-1) === target.name && epoch === then.epoch,
+        ({ tried, epoch }) => tried.at(-1) === target.name && epoch === previous.epoch,
       );
     }),
   ),
-  transition<Seen>('nobody is ejected for a call of another stay', (before, after) =>
+  transition<CallsView>('nobody is ejected for a call of another stay', (before, after) =>
     targets(after).every((target, index) => {
-      const then = targets(before)[index] as Target;
-      if (then.isEjected || !target.isEjected) return true;
+      const previous = targets(before)[index] as Target;
+      if (previous.isEjected || !target.isEjected) return true;
       return calls(before).some(
-        ({ tried, epoch }) => tried.at(-1) === target.name && epoch === then.epoch,
+        ({ tried, epoch }) => tried.at(-1) === target.name && epoch === previous.epoch,
       );
     }),
   ),
-  alwaysPossible<Seen>('what is ejected can return', (view) => ejected(view) === 0),
+  alwaysPossible<CallsView>('what is ejected can return', (view) => ejected(view) === 0),
 ];
 
 const flaky: ServiceOptions = { errorRate: 0.5, concurrency: 2 };
@@ -87,25 +88,25 @@ const checkConfig = (
   scope,
 });
 
-const someEjected = reachable<Seen>('one is ejected', (view) => ejected(view) === 1);
-const moved = reachable<Seen>('a call is failed over', (view) =>
+const someEjected = reachable<CallsView>('one is ejected', (view) => ejected(view) === 1);
+const failedOver = reachable<CallsView>('a call is failed over', (view) =>
   calls(view).some(({ tried }) => tried.length === 2),
 );
-const allEjected = reachable<Seen>('all are ejected', (view) => ejected(view) === 2);
+const allEjected = reachable<CallsView>('all are ejected', (view) => ejected(view) === 2);
 
-const one = checkConfig({}, ['k'], [someEjected, moved]);
+const one = checkConfig({}, ['k'], [someEjected, failedOver]);
 const two = checkConfig({ attempts: 1 }, ['k', 'l'], [someEjected]);
-const turns = checkConfig({ choose: 'round-robin', attempts: 1 }, ['k', 'l'], [someEjected]);
+const roundRobin = checkConfig({ choose: 'round-robin', attempts: 1 }, ['k', 'l'], [someEjected]);
 const sticky = checkConfig({ choose: 'sticky', attempts: 1 }, ['k', 'l'], [someEjected]);
 const panic = checkConfig({ maxShare: 1, attempts: 1 }, ['k', 'l'], [allEjected], 2);
-const through = checkConfig({ maxShare: 1 }, ['k'], [allEjected, moved], 2);
+const panicRoutes = checkConfig({ maxShare: 1 }, ['k'], [allEjected, failedOver], 2);
 const rejects = checkConfig({ maxShare: 1, panic: 'reject' }, ['k', 'l'], [allEjected], 2);
 const forgiving = checkConfig(
   { eject: (times) => constant(10 * times), forgive: constant(10), attempts: 1 },
   ['k', 'l'],
   [
-    reachable<Seen>('ejected twice', (view) => targets(view).some(({ times }) => times === 2)),
-    alwaysPossible<Seen>('all is forgiven', (view) =>
+    reachable<CallsView>('ejected twice', (view) => targets(view).some(({ times }) => times === 2)),
+    alwaysPossible<CallsView>('all is forgiven', (view) =>
       targets(view).every(({ times }) => times === 0),
     ),
   ],
@@ -115,8 +116,8 @@ const probed = checkConfig(
   { targets: ['a'], probes: { every: constant(10), within: constant(10), bad: 1, good: 1 } },
   [],
   [
-    reachable<Seen>('one is down', (view) => targets(view).some(({ isDown }) => isDown)),
-    alwaysPossible<Seen>('all are up', (view) => targets(view).every(({ isDown }) => !isDown)),
+    reachable<CallsView>('one is down', (view) => targets(view).some(({ isDown }) => isDown)),
+    alwaysPossible<CallsView>('all are up', (view) => targets(view).every(({ isDown }) => !isDown)),
   ],
 );
 
@@ -124,12 +125,12 @@ describe('in every execution a failover', () => {
   test('responds to each call once, from healthy targets', () => {
     expect(expectSound(one)).toBeGreaterThan(15);
     expect(expectSound(two)).toBeGreaterThan(50);
-    for (const config of [turns, sticky]) expectSound(config);
+    for (const config of [roundRobin, sticky]) expectSound(config);
   });
 
   test('in panic mode sends calls to all targets, or to none', () => {
     expectSound(panic);
-    expectSound(through);
+    expectSound(panicRoutes);
     expectSound(rejects);
   });
 
@@ -145,7 +146,7 @@ describe('in every execution a failover', () => {
 describe('a failover with a missing rule is caught:', () => {
   const guards = (rules: object) => ({ failover: { guards: rules } }) as never;
   const actions = (rules: object) => ({ failover: { actions: rules } }) as never;
-  describeBroken([
+  describeBugs([
     [
       'late results count',
       guards({ isCounted: () => true }),
@@ -195,10 +196,17 @@ describe('a failover with a missing rule is caught:', () => {
       'a sick target is sent a call',
       actions({
         begin: enqueueActions(({ context, event, enqueue }) => {
-          const { calls: known } = context as never as FailoverContext;
+          const { calls: pendingCalls } = context as never as FailoverContext;
           const { from, key } = event as never as { from: string; key: string };
-          const call = { key, from, service: 'a', place: known.length + 1, tried: ['a'], epoch: 1 };
-          enqueue.assign({ calls: [...known, call] } as never);
+          const call = {
+            key,
+            from,
+            service: 'a',
+            place: pendingCalls.length + 1,
+            tried: ['a'],
+            epoch: 1,
+          };
+          enqueue.assign({ calls: [...pendingCalls, call] } as never);
           const message = { type: 'call', service: 'a', key, attempt: '1' };
           enqueue.emit({ type: 'send', to: 'a/desk', message } as never);
         }),

@@ -16,7 +16,7 @@ export interface FailoverCase {
   readonly panic: 'route' | 'reject';
 }
 
-interface Known {
+interface TargetState {
   results: boolean[];
   until: number | null;
   times: number;
@@ -25,43 +25,47 @@ interface Known {
 
 /** The targets and the outcome of each call, given its time and which targets would fail it. */
 export function failoverReference(
-  of: FailoverCase,
+  config: FailoverCase,
   calls: readonly (readonly [atMs: number, fails: readonly boolean[]])[],
 ): readonly (readonly [sentTo: readonly number[], ends: string])[] {
-  const all = Array.from({ length: of.targets }, (): Known => {
+  const all = Array.from({ length: config.targets }, (): TargetState => {
     return { results: [], until: null, times: 0, forgivenAt: null };
   });
   const numbers = all.map((_, index) => index);
   let last: number | null = null;
   const choice = (pool: readonly number[]): number => {
-    if (of.choose === 'priority' || last === null) return pool[0] as number;
-    if (of.choose === 'sticky' && pool.includes(last)) return last;
-    const turn = (last + 1) % of.targets;
+    if (config.choose === 'priority' || last === null) return pool[0] as number;
+    if (config.choose === 'sticky' && pool.includes(last)) return last;
+    const turn = (last + 1) % config.targets;
     return [...numbers.slice(turn), ...numbers.slice(0, turn)].find((candidate) =>
       pool.includes(candidate),
     ) as number;
   };
   return calls.map(([at, fails]) => {
-    for (const one of all) settle(one, of.forgiveMs, at);
+    for (const one of all) advanceTo(one, config.forgiveMs, at);
     const sent: number[] = [];
     for (;;) {
       const healthy = numbers.filter((number) => all[number]?.until === null);
       const left = healthy.filter((item) => !sent.includes(item));
-      if (sent.length > 0 && (sent.length === of.attempts || left.length === 0))
+      if (sent.length > 0 && (sent.length === config.attempts || left.length === 0))
         return [sent, 'error'];
-      if (left.length === 0 && of.panic === 'reject') return [sent, 'all-ejected'];
+      if (left.length === 0 && config.panic === 'reject') return [sent, 'all-ejected'];
       const target = choice(left.length === 0 ? numbers : left);
       sent.push(target);
       last = target;
-      const one = all[target] as Known;
+      const one = all[target] as TargetState;
       const failed = fails[target] === true;
       if (one.until === null) {
         one.results.push(failed);
         const ejected = all.filter(({ until }) => until !== null).length;
-        const mayBe = ejected === 0 || (ejected + 1) / of.targets <= of.maxShare;
-        if (mayBe && isBad(of.rule, one.results)) {
+        const mayEject = ejected === 0 || (ejected + 1) / config.targets <= config.maxShare;
+        if (mayEject && shouldEject(config.rule, one.results)) {
           one.times++;
-          Object.assign(one, { until: at + one.times * of.ejectMs, results: [], forgivenAt: null });
+          Object.assign(one, {
+            until: at + one.times * config.ejectMs,
+            results: [],
+            forgivenAt: null,
+          });
         }
       }
       if (!failed) return [sent, 'reply'];
@@ -69,20 +73,24 @@ export function failoverReference(
   });
 }
 
-function isBad(rule: FailoverCase['rule'], results: readonly boolean[]): boolean {
+function shouldEject(rule: FailoverCase['rule'], results: readonly boolean[]): boolean {
   if ('row' in rule) return results.length >= rule.row && results.slice(-rule.row).every(Boolean);
   const window = results.slice(-rule.size);
   return window.length === rule.size && window.filter(Boolean).length >= rule.failures;
 }
 
 /** Applies a target's timed changes up to that time. */
-function settle(known: Known, forgiveMs: number, now: number): void {
-  if (known.until !== null && known.until <= now) {
-    known.forgivenAt = known.until + forgiveMs;
-    known.until = null;
+function advanceTo(targetState: TargetState, forgiveMs: number, now: number): void {
+  if (targetState.until !== null && targetState.until <= now) {
+    targetState.forgivenAt = targetState.until + forgiveMs;
+    targetState.until = null;
   }
-  while (known.times > 0 && known.forgivenAt !== null && known.forgivenAt <= now) {
-    known.times--;
-    known.forgivenAt += forgiveMs;
+  while (
+    targetState.times > 0 &&
+    targetState.forgivenAt !== null &&
+    targetState.forgivenAt <= now
+  ) {
+    targetState.times--;
+    targetState.forgivenAt += forgiveMs;
   }
 }

@@ -6,7 +6,7 @@ import { type FailoverOptions, failover, timeout } from '../../../src/patterns/r
 import { isOutlier, type Target } from '../../../src/patterns/resilience/targets.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
 import { type FailoverCase, failoverReference } from './failover-reference.ts';
-import { calledServices } from './guarded-calls.ts';
+import { simulateServices } from './guarded-calls.ts';
 
 const names = ['a', 'b', 'c'];
 
@@ -46,23 +46,23 @@ describe('a failover', () => {
       ),
     });
     fc.assert(
-      fc.property(arbitrary, ({ calls: drawn, ...of }) => {
+      fc.property(arbitrary, ({ calls: generated, ...config }) => {
         let at = 0;
-        const calls = drawn.map(([gap, fails]) => {
+        const calls = generated.map(([gap, fails]) => {
           at += gap;
           return [at, fails] as const;
         });
         // Offset by fractions, so that no timer ends exactly at a call.
-        const input: FailoverCase = { ...of, targets: 3, ejectMs: 50.503, forgiveMs: 30.201 };
-        const observed = calledServices(
+        const input: FailoverCase = { ...config, targets: 3, ejectMs: 50.503, forgiveMs: 30.201 };
+        const observed = simulateServices(
           [
             failover({
               targets: names,
-              choose: of.choose,
-              attempts: of.attempts,
-              window: windowOf(of.rule),
-              maxShare: of.maxShare,
-              panic: of.panic,
+              choose: config.choose,
+              attempts: config.attempts,
+              window: windowOf(config.rule),
+              maxShare: config.maxShare,
+              panic: config.panic,
               forgive: constant(30.201),
               eject: (times) => constant(50.503 * times),
             }),
@@ -75,7 +75,7 @@ describe('a failover', () => {
           text.flatMap(([sent], index) => sent.map((target) => [names[target], `c${index}`])),
         );
         expect(observed.ends.map((line) => line.split(' ')[1])).toEqual(
-          text.map(([, ends]) => ends),
+          text.map(([, outcome]) => outcome),
         );
       }),
       { seed: 31, numRuns: 25 },
@@ -83,7 +83,7 @@ describe('a failover', () => {
   });
 
   test('leaves calls of other services alone', () => {
-    const { reached, ends } = calledServices(
+    const { reached, ends } = simulateServices(
       [failover({ targets: ['a', 'b'] })],
       { ...replicas, other: { refuses: () => 'no' } },
       [['other', 'k', 0]],
@@ -93,8 +93,8 @@ describe('a failover', () => {
 
   test("ignores results from before a target's last ejection", () => {
     // A slow failure from before the ejection arrives after the target has been readmitted.
-    const takes = { time: (input: unknown) => constant(input as number), concurrency: 9 };
-    const { marks } = calledServices(
+    const timedService = { time: (input: unknown) => constant(input as number), concurrency: 9 };
+    const { marks } = simulateServices(
       [
         failover({
           targets: ['a', 'b'],
@@ -103,7 +103,7 @@ describe('a failover', () => {
           eject: constant(20),
         }),
       ],
-      { a: { ...takes, refuses: () => 'error' }, b: {} },
+      { a: { ...timedService, refuses: () => 'error' }, b: {} },
       [
         ['a', 'slow', 0, 50],
         ['a', 'quick', 1, 5],
@@ -123,7 +123,7 @@ describe('a failover', () => {
       ]),
     );
     const marks = (outlier: FailoverOptions['outlier']) =>
-      calledServices(
+      simulateServices(
         [
           failover({
             targets: five,
@@ -171,7 +171,7 @@ describe('a failover', () => {
   test('detects failure and recovery by probes, without any call', () => {
     const probes = { every: constant(10), within: constant(5), bad: 2, good: 1 };
     const run = (atMs: number) =>
-      calledServices(
+      simulateServices(
         [failover({ targets: ['a', 'b'], probes }), timeout({ after: constant(50), tells: false })],
         { a: {}, b: {} },
         [['a', 'k', atMs]],
@@ -209,7 +209,7 @@ describe('a failover', () => {
   });
 
   test('rejects unknown targets before any call', () => {
-    expect(() => calledServices([failover({ targets: ['a', 'd'] })], replicas, [])).toThrow(
+    expect(() => simulateServices([failover({ targets: ['a', 'd'] })], replicas, [])).toThrow(
       'there is no service "d"',
     );
   });

@@ -16,30 +16,31 @@ import {
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
 import { contextOf, guardedServices, type ObservedEnds, observeEnds } from './guarded-calls.ts';
 
 const scope = { crashes: 0, loss: false, duplication: false };
-const kept = (view: ObservedEnds) => contextOf<FallbackContext>(view, 'fallback')?.kept ?? [];
+const cacheEntries = (view: ObservedEnds) =>
+  contextOf<FallbackContext>(view, 'fallback')?.kept ?? [];
 
 const checkConfig = (
   policies: readonly Policy[],
   services: Readonly<Record<string, ServiceOptions>>,
   keys: readonly string[],
   properties: readonly unknown[],
-  more = {},
+  overrides = {},
 ): CheckConfig => ({
   system: guardedServices(
     policies,
     services,
     keys.map((key) => [Object.keys(services)[0] as string, key] as const),
     properties as never,
-    { observe: observeEnds, ...more },
+    { observe: observeEnds, ...overrides },
   ) as AnySystem,
   scope,
 });
 
-const ends = (end: string) =>
+const canEndAs = (end: string) =>
   reachable<ObservedEnds>(`ends ${end}`, ({ observed }) =>
     Object.values(observed.ends).includes(end as never),
   );
@@ -48,21 +49,21 @@ const neverFails = invariant<ObservedEnds>(
   ({ observed }) => !Object.values(observed.ends).includes('failed'),
 );
 const flaky: ServiceOptions = { errorRate: 0.5 };
-const instead = (options: Partial<FallbackOptions> = {}) =>
+const valueFallback = (options: Partial<FallbackOptions> = {}) =>
   fallback({ give: { kind: 'value', value: 'instead' }, ...options });
 
 const value = checkConfig(
-  [instead()],
+  [valueFallback()],
   { a: flaky },
   ['k', 'l'],
-  [neverFails, ends('degraded'), ends('full')],
+  [neverFails, canEndAs('degraded'), canEndAs('full')],
 );
 const unhandled = checkConfig(
-  [instead({ on: [] })],
+  [valueFallback({ on: [] })],
   { a: flaky },
   ['k'],
   [
-    ends('failed'),
+    canEndAs('failed'),
     invariant<ObservedEnds>(
       'none is degraded',
       ({ observed }) => !Object.values(observed.ends).includes('degraded'),
@@ -70,58 +71,64 @@ const unhandled = checkConfig(
   ],
 );
 
-const cache = (maxAge: ReturnType<typeof constant> | null, by = () => 'all') =>
-  fallback({ give: { kind: 'cached', maxAge, by, size: 1 } });
+const cache = (maxAge: ReturnType<typeof constant> | null, cacheKey = () => 'all') =>
+  fallback({ give: { kind: 'cached', maxAge, by: cacheKey, size: 1 } });
 const cached = checkConfig(
   [cache(constant(10))],
   { a: flaky },
   ['k', 'l'],
   [
-    ends('degraded'),
-    ends('failed'),
-    invariant<ObservedEnds>('no more kept than there is room', (view) => kept(view).length <= 1),
-    alwaysPossible<ObservedEnds>('what is kept grows too old', (view) => kept(view).length === 0),
+    canEndAs('degraded'),
+    canEndAs('failed'),
+    invariant<ObservedEnds>(
+      'no more kept than there is room',
+      (view) => cacheEntries(view).length <= 1,
+    ),
+    alwaysPossible<ObservedEnds>(
+      'what is kept grows too old',
+      (view) => cacheEntries(view).length === 0,
+    ),
   ],
 );
 const nested = checkConfig(
-  [cache(null), instead()],
+  [cache(null), valueFallback()],
   { a: flaky },
   ['k', 'l'],
   [
     invariant<ObservedEnds>('what is kept is a full answer', (view) =>
-      kept(view).every(({ output }) => output !== 'instead'),
+      cacheEntries(view).every(({ output }) => output !== 'instead'),
     ),
   ],
 );
 /** Both services may lose the call; the inner timeout and the fallback's own still end it. */
 const other = fallback({ give: { kind: 'service', service: 'b', within: constant(10) } });
-const elsewhere = checkConfig(
+const otherService = checkConfig(
   [other],
   { a: flaky, b: flaky },
   ['k', 'l'],
-  [ends('degraded'), ends('failed')],
+  [canEndAs('degraded'), canEndAs('failed')],
 );
 const lossy: CheckConfig = {
   ...checkConfig(
     [other, timeout({ after: constant(10) })],
     { a: {}, b: {} },
     ['k'],
-    [ends('degraded')],
+    [canEndAs('degraded')],
   ),
   scope: { ...scope, loss: true },
 };
 /** The caller cancels while the other service is being called. */
-const given = checkConfig(
+const cancelled = checkConfig(
   [timeout({ after: constant(10), mode: 'cooperate' }), other],
   { a: flaky, b: {} },
   ['k'],
-  [ends('failed')],
+  [canEndAs('failed')],
 );
 
 describe('in every execution a fallback', () => {
   test('responds to each call once, and marks its responses as degraded', () => {
-    for (const config of [value, unhandled, nested, elsewhere]) expectSound(config);
-    expect(expectSound(elsewhere)).toBeGreaterThan(100);
+    for (const config of [value, unhandled, nested, otherService]) expectSound(config);
+    expect(expectSound(otherService)).toBeGreaterThan(100);
   });
 
   test('returns the cached response until it expires', () => {
@@ -133,7 +140,7 @@ describe('in every execution a fallback', () => {
   });
 
   test('can be cancelled, and does not confuse late responses with others', () => {
-    expectSound(given);
+    expectSound(cancelled);
     expectSound({
       ...checkConfig([other], { a: { refuses: () => 'no', queue: 0 }, b: { queue: 0 } }, ['k'], []),
       scope: { ...scope, duplication: true },
@@ -144,7 +151,7 @@ describe('in every execution a fallback', () => {
 describe('a fallback with a missing rule is caught:', () => {
   const guards = (rules: object) => ({ fallback: { guards: rules } }) as never;
   const actions = (rules: object) => ({ fallback: { actions: rules } }) as never;
-  describeBroken([
+  describeBugs([
     ['no failure is handled', guards({ isUnhandled: () => true }), value, 'no call fails'],
     ['every failure is', guards({ isUnhandled: () => false }), unhandled, 'none is degraded'],
     ['what is given is not sent', actions({ giveValue: assign({}) }), value, 'every call ends'],
@@ -188,13 +195,13 @@ describe('a fallback with a missing rule is caught:', () => {
     [
       'who asked elsewhere is not told',
       actions({ failAsBelow: assign({}) }),
-      elsewhere,
+      otherService,
       'every call ends',
     ],
     [
       'what came from elsewhere is kept back',
       actions({ giveOther: assign({}) }),
-      elsewhere,
+      otherService,
       'every call ends',
     ],
     [

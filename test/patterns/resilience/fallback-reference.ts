@@ -23,20 +23,20 @@ export function fallbackReference(
   { give, unhandled }: FallbackCase,
   calls: readonly FallbackCall[],
 ): readonly (readonly [ends: string, atMs: number])[] {
-  let kept: { of: number; atMs: number }[] = [];
+  let cache: { of: number; atMs: number }[] = [];
   return calls.map(({ atMs, of, error }) => {
     if (error === null) {
-      kept = kept.filter(
+      cache = cache.filter(
         (item) => item.of !== of && give.kind === 'cached' && atMs - item.atMs < give.maxAgeMs,
       );
-      if (give.kind === 'cached' && kept.length === give.size) kept = kept.slice(1);
-      kept.push({ of, atMs });
+      if (give.kind === 'cached' && cache.length === give.size) cache = cache.slice(1);
+      cache.push({ of, atMs });
       return ['reply', atMs];
     }
     if (error === unhandled) return [error, atMs];
     if (give.kind === 'value') return ['degraded', atMs];
     if (give.kind === 'cached') {
-      const found = kept.find(
+      const found = cache.find(
         (candidate) => candidate.of === of && atMs - candidate.atMs < give.maxAgeMs,
       );
       return [found === undefined ? error : 'degraded', atMs];

@@ -15,7 +15,7 @@ import {
 } from '../../../src/patterns/resilience/index.ts';
 import { defineServices, type ServiceOptions } from '../../../src/patterns/services/index.ts';
 import { type FallbackCase, fallbackReference } from './fallback-reference.ts';
-import { calledServices } from './guarded-calls.ts';
+import { simulateServices } from './guarded-calls.ts';
 
 interface Input {
   readonly of: number;
@@ -27,7 +27,7 @@ const callee: ServiceOptions = {
   refuses: (input) => (input as Input | undefined)?.error ?? undefined,
 };
 
-function giveOf(give: FallbackCase['give']): Given {
+function toFallbackSource(give: FallbackCase['give']): Given {
   switch (give.kind) {
     case 'value':
       return { kind: 'value', value: 'instead' };
@@ -65,19 +65,19 @@ describe('a fallback', () => {
       error: fc.constantFrom(null, null, 'error', 'other'),
     });
     fc.assert(
-      fc.property(give, fc.array(call, { minLength: 3, maxLength: 12 }), (provided, drawn) => {
+      fc.property(give, fc.array(call, { minLength: 3, maxLength: 12 }), (provided, generated) => {
         let atMs = 0;
-        const calls = drawn.map(({ gap, of, error }) => {
+        const calls = generated.map(({ gap, of, error }) => {
           atMs += gap;
           return { atMs, of, error };
         });
-        const takes = constant(provided.kind === 'service' ? provided.takesMs : 0);
-        const observed = calledServices(
-          [fallback({ give: giveOf(provided), on: (error) => error !== 'other' })],
+        const duration = constant(provided.kind === 'service' ? provided.takesMs : 0);
+        const observed = simulateServices(
+          [fallback({ give: toFallbackSource(provided), on: (error) => error !== 'other' })],
           {
             service: callee,
             other: {
-              time: takes,
+              time: duration,
               refuses: (input) => ((input as Input).of % 2 === 1 ? 'bad' : undefined),
             },
           },
@@ -91,8 +91,8 @@ describe('a fallback', () => {
         expect(
           observed.ends
             .map((line) => line.split(' '))
-            .map(([key, ends, at]) => [key, ends, round(Number(at))]),
-        ).toEqual(text.map(([ends, at], index) => [`c${index}`, ends, round(at)]));
+            .map(([key, outcome, at]) => [key, outcome, round(Number(at))]),
+        ).toEqual(text.map(([outcome, at], index) => [`c${index}`, outcome, round(at)]));
       }),
       { seed: 23, numRuns: 25 },
     );
@@ -151,62 +151,65 @@ describe('a fallback', () => {
     });
     // The first entry is refreshed, so the second is evicted when a third arrives.
     const calls = [1, 2, 1, 3].map((of): Input => ({ of, error: null }));
-    const again = [1, 2, 3].map((of): Input => ({ of, error: 'error' }));
-    const { ends } = calledServices(
+    const failingInputs = [1, 2, 3].map((of): Input => ({ of, error: 'error' }));
+    const { ends } = simulateServices(
       [cached],
       { service: callee },
-      [...calls, ...again].map((input, at) => ['service', `c${at}`, at, input] as const),
+      [...calls, ...failingInputs].map((input, at) => ['service', `c${at}`, at, input] as const),
     );
     expect(ends.slice(4)).toEqual(['c4 degraded 4', 'c5 error 5', 'c6 degraded 6']);
   });
 
   test('returns nothing for a cancelled call', () => {
     const value = fallback({ give: { kind: 'value', value: 0 }, on: ['cancelled', 'error'] });
-    const ends = calledServices([value], { service: callee }, [
+    const outcome = simulateServices([value], { service: callee }, [
       ['service', 'a', 0, { of: 1, error: 'cancelled' }],
       ['service', 'b', 1, { of: 1, error: 'error' }],
     ]).ends;
-    expect(ends).toEqual(['a cancelled 0', 'b degraded 1']);
+    expect(outcome).toEqual(['a cancelled 0', 'b degraded 1']);
   });
 
   test('does not cache a degraded response', () => {
     const cached = fallback({ give: { kind: 'cached', maxAge: null, by: () => 'all' } });
     const value = fallback({ give: { kind: 'value', value: 0 }, on: ['error'] });
-    const ends = calledServices([cached, value], { service: callee }, [
+    const outcome = simulateServices([cached, value], { service: callee }, [
       ['service', 'a', 0, { of: 1, error: 'error' }],
       ['service', 'b', 10, { of: 1, error: 'other' }],
       ['service', 'c', 20, { of: 1, error: null }],
       ['service', 'd', 30, { of: 1, error: 'other' }],
     ]).ends;
-    expect(ends).toEqual(['a degraded 0', 'b other 10', 'c reply 20', 'd degraded 30']);
+    expect(outcome).toEqual(['a degraded 0', 'b other 10', 'c reply 20', 'd degraded 30']);
   });
 
   test('bypasses the inner policies, so that their open breaker does not reject it', () => {
     const breaker = circuitBreaker({ window: { kind: 'consecutive', failures: 1 } });
-    const instead = fallback({ give: { kind: 'service', service: 'other' } });
+    const serviceFallback = fallback({ give: { kind: 'service', service: 'other' } });
     const calls = [0, 10].map((at) => ['service', `c${at}`, at, bad] as const);
-    const { ends, reached } = calledServices(
-      [instead, breaker],
+    const { ends, reached } = simulateServices(
+      [serviceFallback, breaker],
       { service: callee, other: {} },
       calls,
     );
     expect(ends).toEqual(['c0 degraded 0', 'c10 degraded 10']);
     expect(reached).toEqual(['service c0 0', 'other c0 0', 'other c10 10']);
-    const own = fallback({ give: { kind: 'value', value: 0 }, onRejection: false });
-    expect(calledServices([own, breaker], { service: callee }, calls).ends).toEqual([
+    const skipsRejections = fallback({ give: { kind: 'value', value: 0 }, onRejection: false });
+    expect(simulateServices([skipsRejections, breaker], { service: callee }, calls).ends).toEqual([
       'c0 degraded 0',
       'c10 breaker-open 10',
     ]);
   });
 
   test('inside a retry prevents retries, and outside it applies after the last attempt', () => {
-    const again = retry({ attempts: 3, backoff: { kind: 'constant', ms: 5 } });
+    const retryPolicy = retry({ attempts: 3, backoff: { kind: 'constant', ms: 5 } });
     const value = fallback({ give: { kind: 'value', value: 0 } });
-    const created = (policies: Parameters<typeof calledServices>[0]) =>
-      calledServices(policies, { service: callee }, [['service', 'a', 0, bad]]);
-    expect(created([again, value])).toMatchObject({ arrivals: ['a 0'], ends: ['a degraded 0'] });
-    expect(created([value, again]).ends).toEqual(['a degraded 10']);
-    expect(created([value, again]).arrivals).toHaveLength(3);
+    const created = (policies: Parameters<typeof simulateServices>[0]) =>
+      simulateServices(policies, { service: callee }, [['service', 'a', 0, bad]]);
+    expect(created([retryPolicy, value])).toMatchObject({
+      arrivals: ['a 0'],
+      ends: ['a degraded 0'],
+    });
+    expect(created([value, retryPolicy]).ends).toEqual(['a degraded 10']);
+    expect(created([value, retryPolicy]).arrivals).toHaveLength(3);
   });
 
   test.each([
@@ -226,8 +229,8 @@ describe('a fallback', () => {
   });
 
   test('rejects an unknown service before any call', () => {
-    const instead = fallback({ give: { kind: 'service', service: 'othre' } });
-    expect(() => calledServices([instead], { service: {}, other: {} }, [])).toThrow(
+    const serviceFallback = fallback({ give: { kind: 'service', service: 'othre' } });
+    expect(() => simulateServices([serviceFallback], { service: {}, other: {} }, [])).toThrow(
       'there is no service "othre"; did you mean "other"?',
     );
   });

@@ -27,13 +27,13 @@ export interface Observed extends ObservedCalls {
   readonly answers: Readonly<Record<string, number>>;
 }
 
-export interface Ended {
+export interface CallOutcomes {
   readonly ends: Readonly<Record<string, 'full' | 'degraded' | 'failed'>>;
 }
 
-export type Seen = View<never, Observed, never>;
-export type ObservedEnds = View<never, Observed & Ended, never>;
-type Noted = Parameters<typeof observer.on>[1];
+export type CallsView = View<never, Observed, never>;
+export type ObservedEnds = View<never, Observed & CallOutcomes, never>;
+type ObservedMark = Parameters<typeof observer.on>[1];
 
 /** A caller that makes `calls` through the policies, sequentially or all at once. */
 export function guardedSystem(
@@ -41,10 +41,10 @@ export function guardedSystem(
   service: ServiceOptions,
   calls: readonly string[] = [],
   properties: readonly Property<never>[] = [],
-  more: Readonly<Record<string, unknown>> = {},
+  overrides: Readonly<Record<string, unknown>> = {},
 ) {
   const operations = calls.map((call) => ['service', call] as const);
-  return guardedServices(policies, { service }, operations, properties, more);
+  return guardedServices(policies, { service }, operations, properties, overrides);
 }
 
 /** Like `guardedSystem`, with several services. */
@@ -53,7 +53,7 @@ export function guardedServices(
   options: Readonly<Record<string, ServiceOptions>>,
   calls: readonly (readonly [service: string, call: string, input?: unknown])[] = [],
   properties: readonly Property<never>[] = [],
-  more: Readonly<Record<string, unknown>> = {},
+  overrides: Readonly<Record<string, unknown>> = {},
 ) {
   const services = defineServices(options);
   const operations = calls.map(([service, call, input]) => {
@@ -67,13 +67,13 @@ export function guardedServices(
     }),
     observe: observeResponses,
     properties: () => [...promises, ...properties] as never,
-    ...more,
+    ...overrides,
   } as never) as ReturnType<typeof defineSystem>;
 }
 
 const observeResponses = {
   initial: { ...observer.initial, answers: {} } as Observed,
-  on(observed: Observed, seen: Noted): Observed {
+  on(observed: Observed, seen: ObservedMark): Observed {
     const next = { ...observed, ...observer.on(observed, seen) };
     const { call } = (seen.data ?? {}) as { readonly call?: string };
     if ((seen.name !== 'returned' && seen.name !== 'failed') || call === undefined) return next;
@@ -82,10 +82,10 @@ const observeResponses = {
   },
 };
 
-/** An observer for `more` that also records how each call ended. */
+/** An observer for `overrides` that also records how each call ended. */
 export const observeEnds = {
-  initial: { ...observeResponses.initial, ends: {} } as Observed & Ended,
-  on(observed: Observed & Ended, seen: Noted): Observed & Ended {
+  initial: { ...observeResponses.initial, ends: {} } as Observed & CallOutcomes,
+  on(observed: Observed & CallOutcomes, seen: ObservedMark): Observed & CallOutcomes {
     const next = { ...observed, ...observeResponses.on(observed, seen) };
     const { call, degraded } = (seen.data ?? {}) as { call?: string; degraded?: true };
     if ((seen.name !== 'returned' && seen.name !== 'failed') || call === undefined) return next;
@@ -95,11 +95,11 @@ export const observeEnds = {
 };
 
 const promises = [
-  invariant<Seen>('one answer a call', ({ observed }) =>
+  invariant<CallsView>('one answer a call', ({ observed }) =>
     Object.values(observed.answers).every((count) => count === 1),
   ),
-  invariant<Seen>('one effect a key', ({ observed }) => observed.doubled.size === 0),
-  alwaysPossible<Seen>('every call ends', ({ observed }) => observed.open.size === 0),
+  invariant<CallsView>('one effect a key', ({ observed }) => observed.doubled.size === 0),
+  alwaysPossible<CallsView>('every call ends', ({ observed }) => observed.open.size === 0),
 ];
 
 /** The context of a policy of the caller. */
@@ -129,29 +129,29 @@ export interface Outcome {
 }
 
 /** Simulates calls at these times. By default the network and the disk have no latency. */
-export function called(
+export function simulateCalls(
   policies: readonly Policy[],
   service: ServiceOptions,
   calls: readonly (readonly [call: string, atMs: number, input?: unknown])[],
-  more: More = {},
+  overrides: CallOptions = {},
 ): Outcome {
   const requested = calls.map(([call, atMs, input]) => ['service', call, atMs, input] as const);
-  return calledServices(policies, { service }, requested, more);
+  return simulateServices(policies, { service }, requested, overrides);
 }
 
-interface More {
+interface CallOptions {
   readonly faults?: readonly Fault[];
   readonly seed?: number | string;
   readonly latency?: Distribution;
   readonly horizonMs?: number;
 }
 
-/** Like `called`, with several services. */
-export function calledServices(
+/** Like `simulateCalls`, with several services. */
+export function simulateServices(
   policies: readonly Policy[],
   services: Readonly<Record<string, ServiceOptions>>,
   calls: readonly (readonly [service: string, call: string, atMs: number, input?: unknown])[],
-  more: More = {},
+  overrides: CallOptions = {},
 ): Outcome {
   const operations = calls.map(([service, call, atMs, input]): PlannedOperation => {
     const operation = { type: 'REQUEST', service, call, input } as never;
@@ -163,7 +163,7 @@ export function calledServices(
     latency: constant(0),
     forceLatency: constant(0),
     trace: true,
-    ...more,
+    ...overrides,
   });
   return outcome(result.trace);
 }

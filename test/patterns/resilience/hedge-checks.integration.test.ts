@@ -8,27 +8,27 @@ import {
   hedge,
 } from '../../../src/patterns/resilience/index.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { contextOf, guardedServices, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedServices } from './guarded-calls.ts';
 
 const scope = { crashes: 0, loss: false, duplication: false };
-const calls = (view: Seen) => contextOf<HedgeContext>(view, 'hedge')?.calls ?? [];
+const calls = (view: CallsView) => contextOf<HedgeContext>(view, 'hedge')?.calls ?? [];
 
 const promises = (copies: number) => [
-  invariant<Seen>('no more copies than said', (view) =>
+  invariant<CallsView>('no more copies than said', (view) =>
     calls(view).every((item) => item.copies <= copies && item.out.length <= item.copies),
   ),
-  invariant<Seen>('a call has a copy under way', (view) =>
+  invariant<CallsView>('a call has a copy under way', (view) =>
     calls(view).every(({ out }) => out.length > 0),
   ),
-  transition<Seen>('one copy more at a time', (before, after) =>
+  transition<CallsView>('one copy more at a time', (before, after) =>
     calls(after).every(({ key, copies: now }) => {
-      const then = calls(before).find((candidate) => candidate.key === key)?.copies ?? 0;
-      return now - then <= 1;
+      const copiesBefore = calls(before).find((candidate) => candidate.key === key)?.copies ?? 0;
+      return now - copiesBefore <= 1;
     }),
   ),
 ];
-const second = reachable<Seen>('a second copy', (view) =>
+const second = reachable<CallsView>('a second copy', (view) =>
   calls(view).some(({ out }) => out.length === 2),
 );
 
@@ -37,33 +37,33 @@ const checkConfig = (
   services: Readonly<Record<string, ServiceOptions>>,
   keys: readonly string[],
   properties: readonly unknown[] = [second],
-  more = {},
+  overrides = {},
 ): CheckConfig => ({
   system: guardedServices(
     [hedge({ after: constant(10), ...options })],
     services,
     keys.map((key) => [Object.keys(services)[0] as string, key] as const),
     [...promises(options.copies ?? 2), ...properties] as never,
-    more,
+    overrides,
   ) as AnySystem,
   scope,
 });
 
 const flaky: ServiceOptions = { errorRate: 0.5, concurrency: 2 };
-const same = checkConfig({}, { a: flaky }, ['k']);
-const sure = checkConfig({}, { a: { concurrency: 2 } }, ['k', 'l']);
+const sameService = checkConfig({}, { a: flaky }, ['k']);
+const reliable = checkConfig({}, { a: { concurrency: 2 } }, ['k', 'l']);
 const replicas = checkConfig({ copies: 3, replicas: ['a', 'b'] }, { a: flaky, b: flaky }, ['k']);
 const single = checkConfig({}, { a: { effects: 'once' } }, ['k']);
 const fatal = checkConfig({ on: [] }, { a: flaky }, ['k']);
-const once = checkConfig({}, { a: { effects: 'once' } }, ['k', 'l']);
-const every = checkConfig({}, { a: { effects: 'every', concurrency: 2 } }, ['k', 'l'], []);
+const idempotent = checkConfig({}, { a: { effects: 'once' } }, ['k', 'l']);
+const nonIdempotent = checkConfig({}, { a: { effects: 'every', concurrency: 2 } }, ['k', 'l'], []);
 const budgeted = checkConfig(
   { budget: { kind: 'share', ratio: 0, floor: 1 } },
   { a: flaky },
   ['k', 'l'],
   [
     second,
-    invariant<Seen>(
+    invariant<CallsView>(
       'one hedged at a time',
       (view) => calls(view).filter(({ copies }) => copies > 1).length <= 1,
     ),
@@ -85,16 +85,16 @@ const timed = (takesMs: number, property: unknown): CheckConfig => ({
 
 describe('in every execution hedging', () => {
   test('responds to each call once, whichever copy finishes first', () => {
-    expect(expectSound(same)).toBeGreaterThan(50);
-    expect(expectSound(sure)).toBeGreaterThan(200);
+    expect(expectSound(sameService)).toBeGreaterThan(50);
+    expect(expectSound(reliable)).toBeGreaterThan(200);
     expectSound(replicas);
     expectSound(fatal);
     expectSound({ ...single, scope: { ...scope, duplication: true } }, 60_000);
   });
 
   test('has one effect per hedged call, and does not hedge non-idempotent calls', () => {
-    expectSound(once);
-    expectSound(every);
+    expectSound(idempotent);
+    expectSound(nonIdempotent);
   });
 
   test('keeps within its budget', () => {
@@ -102,10 +102,10 @@ describe('in every execution hedging', () => {
   });
 
   test('sends no copy of a call that completes before the hedge delay, under timed timing', () => {
-    const alone = invariant<Seen>('one copy', (view) =>
+    const singleCopy = invariant<CallsView>('one copy', (view) =>
       calls(view).every((item) => item.copies === 1),
     );
-    expectSound(timed(5, alone));
+    expectSound(timed(5, singleCopy));
     expectSound(timed(15, second));
   });
 });
@@ -113,12 +113,12 @@ describe('in every execution hedging', () => {
 describe('hedging with a missing rule is caught:', () => {
   const guards = (rules: object) => ({ hedge: { guards: rules } }) as never;
   const actions = (rules: object) => ({ hedge: { actions: rules } }) as never;
-  describeBroken([
-    ['everything is copied', guards({ isSafe: () => true }), every, 'one effect a key'],
+  describeBugs([
+    ['everything is copied', guards({ isSafe: () => true }), nonIdempotent, 'one effect a key'],
     [
       'copies are not counted',
       guards({ mayReplace: () => true }),
-      same,
+      sameService,
       'no more copies than said',
     ],
     [
@@ -130,10 +130,10 @@ describe('hedging with a missing rule is caught:', () => {
     [
       'the last failure is kept',
       guards({ isLastOut: () => false }),
-      same,
+      sameService,
       'a call has a copy under way',
     ],
-    ['a loser is an answer', actions({ passOn: assign({}) }), same, 'every call ends'],
+    ['a loser is an answer', actions({ passOn: assign({}) }), sameService, 'every call ends'],
     [
       'a copy that failed is thought to be out',
       actions({ dropCopy: assign({}) }),

@@ -10,12 +10,12 @@ import {
 } from '../../../src/patterns/resilience/index.ts';
 import { percentileOf, recordTime } from '../../../src/patterns/resilience/response-times.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
-import { called, calledServices } from './guarded-calls.ts';
+import { simulateCalls, simulateServices } from './guarded-calls.ts';
 import { hedgeReference } from './hedge-reference.ts';
 
 const names = ['one', 'two', 'three'] as const;
 
-interface Taken {
+interface CopyOutcome {
   readonly takesMs: number;
   readonly fails: boolean;
 }
@@ -25,8 +25,8 @@ const replicas = Object.fromEntries(
   names.map((name, index): [string, ServiceOptions] => [
     name,
     {
-      time: (input) => constant((input as readonly Taken[])[index]?.takesMs ?? 0),
-      refuses: (input) => ((input as readonly Taken[])[index]?.fails ? 'error' : undefined),
+      time: (input) => constant((input as readonly CopyOutcome[])[index]?.takesMs ?? 0),
+      refuses: (input) => ((input as readonly CopyOutcome[])[index]?.fails ? 'error' : undefined),
       concurrency: 50,
     },
   ]),
@@ -34,23 +34,26 @@ const replicas = Object.fromEntries(
 
 describe('hedging', () => {
   test('sends the copies of the reference, and ends calls as it does', () => {
-    const taken = fc.tuple(fc.integer({ min: 0, max: 40 }), fc.boolean());
+    const copyOutcome = fc.tuple(fc.integer({ min: 0, max: 40 }), fc.boolean());
     const arbitrary = fc.record({
       copies: fc.integer({ min: 1, max: 3 }),
       after: fc.integer({ min: 0, max: 25 }),
       isHandled: fc.boolean(),
-      calls: fc.array(fc.tuple(taken, taken, taken), { minLength: 1, maxLength: 6 }),
+      calls: fc.array(fc.tuple(copyOutcome, copyOutcome, copyOutcome), {
+        minLength: 1,
+        maxLength: 6,
+      }),
     });
     fc.assert(
       fc.property(arbitrary, ({ copies, after, isHandled, calls }) => {
         // Offset by hundredths and thousandths, so that no two events coincide.
         const afterMs = after + 0.503;
         const provided = calls.map((copiesOf, call) =>
-          copiesOf.map(([takes, fails], copy): Taken => {
-            return { takesMs: takes + copy / 10 + call / 100, fails };
+          copiesOf.map(([durationMs, fails], copy): CopyOutcome => {
+            return { takesMs: durationMs + copy / 10 + call / 100, fails };
           }),
         );
-        const observed = calledServices(
+        const observed = simulateServices(
           [
             hedge({
               copies,
@@ -80,8 +83,8 @@ describe('hedging', () => {
     );
   });
 
-  const two = (options: Partial<HedgeOptions>, service: ServiceOptions, calls = 1) =>
-    called(
+  const runHedged = (options: Partial<HedgeOptions>, service: ServiceOptions, calls = 1) =>
+    simulateCalls(
       [hedge({ after: constant(10), ...options })],
       service,
       Array.from({ length: calls }, (_, index) => [`c${index}`, index] as const),
@@ -89,20 +92,22 @@ describe('hedging', () => {
 
   test('uses the same service if no replicas are given, and cancels the loser', () => {
     // The two calls share one queue. A queued copy is dropped when the first copy responds.
-    const { arrivals, ends } = two({}, { time: constant(25) }, 2);
+    const { arrivals, ends } = runHedged({}, { time: constant(25) }, 2);
     expect(arrivals).toEqual(['c0 0', 'c1 1', 'c0 10', 'c1 11']);
     expect(ends).toEqual(['c0 reply 25', 'c1 reply 50']);
-    const text = two({}, { time: constant(25), effects: 'none' }, 2);
-    const untold = two({ tells: false }, { time: constant(25), concurrency: 1 }, 3);
+    const text = runHedged({}, { time: constant(25), effects: 'none' }, 2);
+    const withoutCancel = runHedged({ tells: false }, { time: constant(25), concurrency: 1 }, 3);
     expect(text.ends).toEqual(ends);
     // Without cancellation, c2 would be queued behind the copies of c0 and c1.
-    expect(untold.ends.at(-1)).toBe('c2 reply 75');
-    expect(two({ copies: 3, tells: false }, { time: constant(25) }, 3).arrivals).toHaveLength(9);
+    expect(withoutCancel.ends.at(-1)).toBe('c2 reply 75');
+    expect(runHedged({ copies: 3, tells: false }, { time: constant(25) }, 3).arrivals).toHaveLength(
+      9,
+    );
   });
 
   test('rotates through the replicas, starting from the one that was called', () => {
     const slow = [0, 1, 2].map(() => ({ takesMs: 100, fails: false }));
-    const { reached } = calledServices(
+    const { reached } = simulateServices(
       [hedge({ after: constant(10), copies: 3, replicas: names })],
       replicas,
       [['three', 'a', 0, slow]],
@@ -112,18 +117,18 @@ describe('hedging', () => {
 
   test('hedges only idempotent calls by default', () => {
     const created = (options: Partial<HedgeOptions>, effects: ServiceOptions['effects']) =>
-      two(options, { time: constant(30), effects: effects ?? 'none' }).arrivals.length;
+      runHedged(options, { time: constant(30), effects: effects ?? 'none' }).arrivals.length;
     expect([created({}, 'none'), created({}, 'once'), created({}, 'every')]).toEqual([2, 2, 1]);
     expect(created({ calls: 'all' }, 'every')).toBe(2);
     expect(created({ calls: () => false }, 'none')).toBe(1);
     // Each service deduplicates only its own keys, so two services would both have the effect.
     const effects = { time: constant(30), effects: 'once' } as const;
-    const over = calledServices(
+    const unhedged = simulateServices(
       [hedge({ after: constant(10), replicas: ['a', 'b'] })],
       { a: effects, b: effects },
       [['a', 'k', 0]],
     );
-    expect(over.reached).toEqual(['a k 0']);
+    expect(unhedged.reached).toEqual(['a k 0']);
   });
 
   test('waits for a percentile of recent latencies, and does not hedge until it has enough samples', () => {
@@ -133,7 +138,11 @@ describe('hedging', () => {
       return ['one', `c${index}`, index * 100, [{ takesMs }, { takesMs: 5 }]] as const;
     });
     const after = { percentile: 0.9, size: 10, minimum: 10 };
-    const observed = calledServices([hedge({ after, replicas: ['one', 'two'] })], replicas, calls);
+    const observed = simulateServices(
+      [hedge({ after, replicas: ['one', 'two'] })],
+      replicas,
+      calls,
+    );
     const second = observed.reached.filter((line) => line.startsWith('two'));
     // The loser of c10 had been in flight for 14 ms, so it counts as longer than the delay.
     expect(second).toEqual(['two c10 1009', 'two c11 1110', 'two c12 1214', 'two c13 1315']);
@@ -146,16 +155,16 @@ describe('hedging', () => {
   });
 
   test('takes percentiles by nearest rank, of the last calls', () => {
-    const of = (percentile: number) => ({ percentile, size: 3, minimum: 2 });
-    expect(percentileOf(of(0.5), [5, 1, 3])).toBe(3);
-    expect(percentileOf(of(0.67), [5, 1, 3])).toBe(5);
-    expect(percentileOf(of(0.5), [5])).toBeUndefined();
-    expect(recordTime(of(0.5), [5, 1, 3], 2)).toEqual([1, 3, 2]);
+    const percentileDelay = (percentile: number) => ({ percentile, size: 3, minimum: 2 });
+    expect(percentileOf(percentileDelay(0.5), [5, 1, 3])).toBe(3);
+    expect(percentileOf(percentileDelay(0.67), [5, 1, 3])).toBe(5);
+    expect(percentileOf(percentileDelay(0.5), [5])).toBeUndefined();
+    expect(recordTime(percentileDelay(0.5), [5, 1, 3], 2)).toEqual([1, 3, 2]);
   });
 
   test('keeps within a budget', () => {
     const created = (budget: HedgeOptions['budget']) =>
-      two({ ...(budget && { budget }) }, { time: constant(30), concurrency: 20 }, 5).arrivals
+      runHedged({ ...(budget && { budget }) }, { time: constant(30), concurrency: 20 }, 5).arrivals
         .length;
     expect(created(undefined)).toBe(10);
     expect(created({ kind: 'share', ratio: 0, floor: 2 })).toBe(7);
@@ -163,20 +172,20 @@ describe('hedging', () => {
   });
 
   test('composes with retry and timeout in any order', () => {
-    const again = retry({ attempts: 2, backoff: { kind: 'constant', ms: 5 } });
-    const twice = hedge({ after: constant(10) });
+    const retryPolicy = retry({ attempts: 2, backoff: { kind: 'constant', ms: 5 } });
+    const hedgePolicy = hedge({ after: constant(10) });
     const fails = { time: constant(15), script: ['fail'], concurrency: 9 } as const;
-    expect(called([again, twice], fails, [['a', 0]])).toMatchObject({
+    expect(simulateCalls([retryPolicy, hedgePolicy], fails, [['a', 0]])).toMatchObject({
       arrivals: ['a 0', 'a 10', 'a 30', 'a 40'],
       ends: ['a error 55'],
     });
-    expect(called([twice, again], fails, [['a', 0]])).toMatchObject({
+    expect(simulateCalls([hedgePolicy, retryPolicy], fails, [['a', 0]])).toMatchObject({
       arrivals: ['a 0', 'a 10', 'a 20', 'a 30'],
       ends: ['a error 45'],
     });
     const limit = timeout({ after: constant(12) });
-    expect(called([limit, twice], fails, [['a', 0]]).ends).toEqual(['a timeout 12']);
-    expect(called([twice, limit], fails, [['a', 0]]).ends).toEqual(['a timeout 22']);
+    expect(simulateCalls([limit, hedgePolicy], fails, [['a', 0]]).ends).toEqual(['a timeout 12']);
+    expect(simulateCalls([hedgePolicy, limit], fails, [['a', 0]]).ends).toEqual(['a timeout 22']);
   });
 
   test.each([
@@ -195,7 +204,7 @@ describe('hedging', () => {
 
   test('rejects unknown replicas before any call', () => {
     const policies = [hedge({ after: constant(1), replicas: ['one', 'tow'] })];
-    expect(() => calledServices(policies, replicas, [])).toThrow(
+    expect(() => simulateServices(policies, replicas, [])).toThrow(
       'there is no service "tow"; did you mean "two"?',
     );
   });

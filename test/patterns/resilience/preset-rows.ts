@@ -12,7 +12,7 @@ export type Row =
 type Rows = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, Row>>>>>>;
 
 const seconds = (value: number) => constant(value * 1000);
-const extra = (value: number) => value + 1;
+const plusOne = (value: number) => value + 1;
 const percent = (value: number) => value / 100;
 const noDefault = 'no default';
 const lazy = 'by a timer';
@@ -21,7 +21,7 @@ const noManual = 'not supported';
 export const presetRows: Rows = {
   polly: {
     retry: {
-      maxRetryAttempts: { here: 'retry.attempts', of: extra },
+      maxRetryAttempts: { here: 'retry.attempts', of: plusOne },
       backoffType: { here: 'retry.backoff.kind' },
       delay: { here: 'retry.backoff.ms', of: (value: number) => value * 1000 },
       maxDelay: { none: '`capMs`, unless the back-off is constant' },
@@ -57,7 +57,7 @@ export const presetRows: Rows = {
       on: { here: 'fallback.on', of: () => undefined, note: 'all, rejections included' },
     },
     hedging: {
-      maxHedgedAttempts: { here: 'hedge.copies', of: extra },
+      maxHedgedAttempts: { here: 'hedge.copies', of: plusOne },
       delay: {
         here: 'hedge.after',
         of: seconds,

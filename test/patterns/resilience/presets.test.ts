@@ -12,7 +12,7 @@ import {
   retry,
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
-import { called } from './guarded-calls.ts';
+import { simulateCalls } from './guarded-calls.ts';
 import { presetRows } from './preset-rows.ts';
 
 interface Documented {
@@ -84,7 +84,7 @@ describe('presets', () => {
 
   test('do what the libraries do: attempts and waits of a call that always fails', () => {
     const started = (options: Parameters<typeof retry>[0], attempts?: number) =>
-      called([retry({ ...options, ...(attempts && { attempts }) })], { script: ['fail'] }, [
+      simulateCalls([retry({ ...options, ...(attempts && { attempts }) })], { script: ['fail'] }, [
         ['a', 0],
       ]).arrivals;
     expect(started(presets.polly.retry)).toEqual(['a 0', 'a 2000', 'a 4000', 'a 6000']);
@@ -94,9 +94,13 @@ describe('presets', () => {
   });
 
   test('open where the libraries do', () => {
-    const marks = (of: Parameters<typeof circuitBreaker>[0], failures: number, calls: number) =>
-      called(
-        [circuitBreaker(of)],
+    const marks = (
+      breakerOptions: Parameters<typeof circuitBreaker>[0],
+      failures: number,
+      calls: number,
+    ) =>
+      simulateCalls(
+        [circuitBreaker(breakerOptions)],
         { refuses: (input) => (input === 'bad' ? 'error' : undefined) },
         Array.from({ length: calls }, (_, index) => {
           return [`k${index}`, index, index >= calls - failures ? 'bad' : 'good'] as const;

@@ -11,11 +11,11 @@ import {
   truncatedRetry,
 } from '../services/closed-forms.ts';
 import { holds } from '../services/queue.ts';
-import { countedFirstWindow, countedRetry, countedRow } from './counted.ts';
+import { measureConsecutive, measureFirstWindow, measureRetry } from './counted.ts';
 
 describe('calls that fail independently', () => {
   test('are attempted as often as truncated retries are, and fail as seldom', () => {
-    const observed = countedRetry(0.4, 3, 25);
+    const observed = measureRetry(0.4, 3, 25);
     const { meanAttempts, probabilityOfFailure } = truncatedRetry(0.4, 3);
     expect(holds(observed.meanAttempts, meanAttempts)).toBe(true);
     expect(holds(observed.probabilityOfFailure, probabilityOfFailure)).toBe(true);
@@ -27,17 +27,18 @@ describe('calls that fail independently', () => {
   });
 
   test('open a consecutive-failure breaker after as many calls as the formula predicts', () => {
-    const observed = countedRow(0.5, 2, 110, 6);
+    const observed = measureConsecutive(0.5, 2, 110, 6);
     expect(holds(observed, consecutiveBreaker(0.5, 2).meanCalls)).toBe(true);
     expect(holds(observed, consecutiveBreaker(0.5, 3).meanCalls)).toBe(false);
     expect(holds(observed, consecutiveBreaker(0.8, 2).meanCalls)).toBe(false);
   });
 
   test('open a breaker in its first window as often as the binomial distribution predicts', () => {
-    const worked = oracle.models.find(({ id }) => id === 'countBreakerFirstWindow')?.worked.result;
+    const workedExample = oracle.models.find(({ id }) => id === 'countBreakerFirstWindow')?.worked
+      .result;
     const { probability } = countBreakerFirstWindow(10, 0.5, 0.4);
-    expect(probability).toBeCloseTo((worked as { probability: number }).probability, 6);
-    const observed = countedFirstWindow(0.4, 10, 0.5, 8);
+    expect(probability).toBeCloseTo((workedExample as { probability: number }).probability, 6);
+    const observed = measureFirstWindow(0.4, 10, 0.5, 8);
     expect(holds(observed, probability)).toBe(true);
     // Negative control: a rule with > needs one more failure than one with >=, so its probability differs.
     expect(holds(observed, countBreakerFirstWindow(10, 0.6, 0.4).probability)).toBe(false);

@@ -9,8 +9,8 @@ import {
   rateLimit,
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { called, contextOf, guardedSystem, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedSystem, simulateCalls } from './guarded-calls.ts';
 
 interface Bucket {
   readonly everyMs: number;
@@ -31,13 +31,14 @@ function rateLimitReference(
   let line: number[] = [];
   const requested = (index: number): number => calls[index] as number;
   /** Processes all events up to that time. */
-  const until = (now: number): void => {
+  const advanceTo = (now: number): void => {
     for (;;) {
-      const gone = line[0] === undefined ? Number.POSITIVE_INFINITY : requested(line[0]) + waitMs;
-      const at = Math.min(gone, next);
+      const expiresAt =
+        line[0] === undefined ? Number.POSITIVE_INFINITY : requested(line[0]) + waitMs;
+      const at = Math.min(expiresAt, next);
       if (at > now) return;
-      if (gone < next) {
-        ends[line.shift() as number] = ['rate-waited', gone];
+      if (expiresAt < next) {
+        ends[line.shift() as number] = ['rate-waited', expiresAt];
         continue;
       }
       left += tokens;
@@ -50,7 +51,7 @@ function rateLimitReference(
     }
   };
   calls.forEach((at, index) => {
-    until(at);
+    advanceTo(at);
     if (left > 0) {
       if (left === capacity) next = at + everyMs;
       left--;
@@ -58,7 +59,7 @@ function rateLimitReference(
     } else if (line.length < queue) line = [...line, index];
     else ends[index] = ['rate-limited', at];
   });
-  until(1e9);
+  advanceTo(1e9);
   return ends;
 }
 
@@ -73,16 +74,16 @@ describe('a rate limit', () => {
     });
     const gaps = fc.array(fc.nat(25), { minLength: 3, maxLength: 20 });
     fc.assert(
-      fc.property(bucket, gaps, ({ every, wait, ...rest }, drawn) => {
+      fc.property(bucket, gaps, ({ every, wait, ...rest }, generated) => {
         // Offset by fractions, so that no two events coincide.
         const input: Bucket = { ...rest, everyMs: every + 0.037, waitMs: wait + 0.503 };
         let at = 0;
-        const calls = drawn.map((gap) => {
+        const calls = generated.map((gap) => {
           at += gap + 1.01;
           return Math.round(at * 1000) / 1000;
         });
         const { everyMs, tokens, capacity, queue, waitMs } = input;
-        const { ends } = called(
+        const { ends } = simulateCalls(
           [
             rateLimit({
               every: constant(everyMs),
@@ -110,7 +111,7 @@ describe('a rate limit', () => {
   });
 
   test('admits no more calls in any interval than its rate and burst capacity allow', () => {
-    const { arrivals } = called(
+    const { arrivals } = simulateCalls(
       [rateLimit({ every: constant(10), tokens: 2, capacity: 5, queue: null })],
       { concurrency: 50 },
       Array.from({ length: 60 }, (_, index) => [`c${index}`, index / 2 + 0.1] as const),
@@ -123,7 +124,7 @@ describe('a rate limit', () => {
   });
 
   test('drops a cancelled call without using a token', () => {
-    const { ends, arrivals } = called(
+    const { ends, arrivals } = simulateCalls(
       [timeout({ after: constant(15) }), rateLimit({ every: constant(20), queue: 2 })],
       {},
       [
@@ -149,21 +150,21 @@ describe('a rate limit', () => {
   });
 });
 
-const of = (view: Seen) => contextOf<RateLimitContext>(view, 'rate-limit');
-const keys = (view: Seen) => of(view)?.waiting.map(({ key }) => key) ?? [];
+const limiterContext = (view: CallsView) => contextOf<RateLimitContext>(view, 'rate-limit');
+const keys = (view: CallsView) => limiterContext(view)?.waiting.map(({ key }) => key) ?? [];
 const promises = (capacity: number, queue: number) => [
-  invariant<Seen>('no more tokens than there is room, none owed', (view) => {
-    const { tokens = 0 } = of(view) ?? {};
+  invariant<CallsView>('no more tokens than there is room, none owed', (view) => {
+    const { tokens = 0 } = limiterContext(view) ?? {};
     return tokens >= 0 && tokens <= capacity;
   }),
-  invariant<Seen>('no more waiting than places', (view) => keys(view).length <= queue),
-  invariant<Seen>(
+  invariant<CallsView>('no more waiting than places', (view) => keys(view).length <= queue),
+  invariant<CallsView>(
     'no token kept while calls wait',
-    (view) => keys(view).length === 0 || of(view)?.tokens === 0,
+    (view) => keys(view).length === 0 || limiterContext(view)?.tokens === 0,
   ),
-  transition<Seen>('started in order of arrival', (before, after) => {
-    const started = (of(after)?.out ?? []).filter(
-      ({ key }) => !(of(before)?.out ?? []).some((item) => item.key === key),
+  transition<CallsView>('started in order of arrival', (before, after) => {
+    const started = (limiterContext(after)?.out ?? []).filter(
+      ({ key }) => !(limiterContext(before)?.out ?? []).some((item) => item.key === key),
     );
     // No call starts before the head of the queue, whether it is queued or new.
     return (
@@ -174,7 +175,7 @@ const promises = (capacity: number, queue: number) => [
 const checkConfig = (
   options: Partial<RateLimitOptions>,
   properties: readonly unknown[] = [],
-  more = {},
+  overrides = {},
   scope = {},
 ): CheckConfig => ({
   system: guardedSystem(
@@ -185,7 +186,7 @@ const checkConfig = (
       ...promises(options.capacity ?? options.tokens ?? 1, options.queue ?? 0),
       ...properties,
     ] as never,
-    more,
+    overrides,
   ) as AnySystem,
   scope: { crashes: 0, loss: false, duplication: false, ...scope },
 });
@@ -195,7 +196,12 @@ const bounded = checkConfig({ queue: 2, waitsAtMost: constant(10) });
 /** All call at once, one is admitted at 0, 10 and 20, and each returns immediately, so two are never in flight. */
 const timed = checkConfig(
   { queue: 2 },
-  [invariant<Seen>('calls come as tokens do', (view) => (of(view)?.out.length ?? 0) <= 1)],
+  [
+    invariant<CallsView>(
+      'calls come as tokens do',
+      (view) => (limiterContext(view)?.out.length ?? 0) <= 1,
+    ),
+  ],
   { timing: 'timed' },
   { tickMs: 10, latency: '0', forceLatency: 0 },
 );
@@ -207,7 +213,7 @@ test('in every execution a rate limit satisfies its guarantees', () => {
 describe('a rate limit with a missing rule is caught:', () => {
   const guards = (rules: object) => ({ 'rate-limit': { guards: rules } }) as never;
   const actions = (rules: object) => ({ 'rate-limit': { actions: rules } }) as never;
-  describeBroken([
+  describeBugs([
     [
       'a token for everybody',
       guards({ hasToken: () => true }),

@@ -7,20 +7,20 @@ import {
   type RetryOptions,
   retry,
 } from '../../../src/patterns/resilience/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { contextOf, guardedSystem, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedSystem } from './guarded-calls.ts';
 
 const scope = { crashes: 0, loss: false, duplication: false };
 const wait = { kind: 'constant', ms: 10 } as const;
 
-const calls = (view: Seen) => contextOf<RetryContext>(view, 'retry')?.calls ?? [];
-const bounded = invariant<Seen>('three attempts at most', (view) =>
+const calls = (view: CallsView) => contextOf<RetryContext>(view, 'retry')?.calls ?? [];
+const bounded = invariant<CallsView>('three attempts at most', (view) =>
   calls(view).every(({ attempts }) => attempts <= 3),
 );
-const third = reachable<Seen>('a third attempt', (view) =>
+const third = reachable<CallsView>('a third attempt', (view) =>
   calls(view).some(({ attempts }) => attempts === 3),
 );
-const oneRetried = invariant<Seen>(
+const oneRetried = invariant<CallsView>(
   'one retried at a time',
   (view) => calls(view).filter((item) => item.attempts > 1 || item.waitsAfter).length <= 1,
 );
@@ -30,19 +30,19 @@ const checkConfig = (
   options: RetryOptions,
   keys: readonly string[],
   properties: readonly unknown[],
-  more = {},
+  overrides = {},
 ): CheckConfig => ({
   system: guardedSystem(
     [retry({ backoff: wait, ...options })],
     { errorRate: 0.5, effects: 'once', concurrency: 2 },
     keys,
     properties as never,
-    more,
+    overrides,
   ) as AnySystem,
   scope,
 });
 
-const two = checkConfig({}, ['a', 'b'], [bounded, third]);
+const twoCalls = checkConfig({}, ['a', 'b'], [bounded, third]);
 const one = checkConfig({}, ['a'], [bounded, third]);
 const budgeted = checkConfig(
   { attempts: 2, budget: { kind: 'share', ratio: 0, floor: 1 } },
@@ -51,17 +51,17 @@ const budgeted = checkConfig(
 );
 
 /** Under timed timing: a call that has exceeded its total time makes no further attempt. */
-const timed = (of: RetryOptions): CheckConfig => ({
+const timed = (retryOptions: RetryOptions): CheckConfig => ({
   system: guardedSystem(
-    [retry({ attempts: null, backoff: wait, totalTime: constant(30), ...of })],
+    [retry({ attempts: null, backoff: wait, totalTime: constant(30), ...retryOptions })],
     { errorRate: 0.5, time: constant(10) },
     ['a'],
     [
       // An attempt takes 10 ms and a backoff at least 10, so only the attempts at 0 and 20 ms can start within 30 ms.
-      invariant<Seen>('no attempt after the total time', (view) =>
+      invariant<CallsView>('no attempt after the total time', (view) =>
         calls(view).every(({ attempts }) => attempts <= 2),
       ),
-      reachable<Seen>('a second attempt', (view) =>
+      reachable<CallsView>('a second attempt', (view) =>
         calls(view).some((item) => item.attempts === 2),
       ),
     ] as never,
@@ -72,7 +72,7 @@ const timed = (of: RetryOptions): CheckConfig => ({
 
 describe('in every execution a retry', () => {
   test('responds to each call once, after at most three attempts with the same key', () => {
-    expect(expectSound(two)).toBeGreaterThan(100);
+    expect(expectSound(twoCalls)).toBeGreaterThan(100);
   });
 
   test('does so when its jitter is a choice', () => {
@@ -102,7 +102,7 @@ describe('in every execution a retry', () => {
 });
 
 describe('a retry with a missing rule is caught:', () => {
-  describeBroken([
+  describeBugs([
     [
       'attempts are not counted',
       { retry: { guards: { isSpent: () => false } } },

@@ -13,7 +13,7 @@ import {
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
 import oracle from '../../calibration/retry-formulas.json' with { type: 'json' };
-import { called } from './guarded-calls.ts';
+import { simulateCalls } from './guarded-calls.ts';
 
 /** A row's formula, in ms: b is the base, c the cap, n the retry from 0, and r the random draw. */
 interface Row {
@@ -132,10 +132,10 @@ describe('the backoff delays of', () => {
     for (const { backoff, formula, withinMs = 0 } of alike)
       fc.assert(
         fc.property(draws, ([n, r]) => {
-          const own = delayAt(backoff, n, r, n === 0 ? undefined : before);
+          const actual = delayAt(backoff, n, r, n === 0 ? undefined : before);
           const other = formula(n, r);
           // The order of summation changes the last digits.
-          expect(Math.abs(own - other)).toBeLessThanOrEqual(withinMs + 1e-9 * Math.abs(other));
+          expect(Math.abs(actual - other)).toBeLessThanOrEqual(withinMs + 1e-9 * Math.abs(other));
         }),
         { seed: 5, numRuns: 60 },
       );
@@ -150,7 +150,7 @@ describe('the backoff delays of', () => {
 
   test('a simulated run match these too', () => {
     const backoff: Backoff = { kind: 'geometric-sum', ms: 10, jitter: 'none' };
-    const { arrivals } = called([retry({ attempts: 4, backoff })], { script: ['fail'] }, [
+    const { arrivals } = simulateCalls([retry({ attempts: 4, backoff })], { script: ['fail'] }, [
       ['a', 0],
     ]);
     expect(arrivals).toEqual(['a 0', 'a 10', 'a 40', 'a 110']);
@@ -171,8 +171,9 @@ describe('the backoff delays of', () => {
 describe('retries are bounded by', () => {
   const wait = { kind: 'constant', ms: 10 } as const;
   const attempts = (policies: readonly Policy[]) =>
-    called(policies, { time: constant(10), script: ['fail'] }, [['a', 0]], { horizonMs: 5000 })
-      .arrivals.length;
+    simulateCalls(policies, { time: constant(10), script: ['fail'] }, [['a', 0]], {
+      horizonMs: 5000,
+    }).arrivals.length;
 
   test.each([
     ['Maximal number of attempts.', [retry({ attempts: 4, backoff: wait })], 4],
@@ -204,18 +205,18 @@ describe('retries are bounded by', () => {
   });
 
   test('layers multiply, a budget adds its share', () => {
-    const worked = (id: string) =>
+    const workedExample = (id: string) =>
       oracle.amplification.find((candidate) => candidate.id === id)?.worked;
-    const { given, result } = worked('layers') as {
+    const { given, result } = workedExample('layers') as {
       given: { k: number; m: number };
       result: { attempts: number };
     };
     const layer = retry({ attempts: given.m, backoff: { kind: 'constant', ms: 0 } });
     expect(attempts(Array.from({ length: given.k }, () => layer))).toBe(result.attempts);
-    const ratio = (worked('budget') as { given: { b: number } }).given.b;
+    const ratio = (workedExample('budget') as { given: { b: number } }).given.b;
     const calls = Array.from({ length: 60 }, (_, index) => [`c${index}`, index * 50] as const);
     const budget = { kind: 'tokens', capacity: 1, callsPerRetry: 1 / ratio } as const;
-    const { arrivals } = called(
+    const { arrivals } = simulateCalls(
       [retry({ attempts: 3, backoff: { kind: 'constant', ms: 1 }, budget })],
       { script: ['fail'] },
       calls,

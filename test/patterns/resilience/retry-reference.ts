@@ -14,8 +14,8 @@ export interface RetryCase {
 }
 
 /** The start times of the attempts, and how and when a call that starts at time 0 ends. */
-export function retryReference(of: RetryCase) {
-  const { attempts, waits, totalMs, outcomes, takesMs } = of;
+export function retryReference(retryCase: RetryCase) {
+  const { attempts, waits, totalMs, outcomes, takesMs } = retryCase;
   const started: number[] = [];
   for (let at = 0, n = 0; ; n++) {
     started.push(at);

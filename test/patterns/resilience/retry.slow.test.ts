@@ -9,7 +9,7 @@ import {
   type RetryOptions,
   retry,
 } from '../../../src/patterns/resilience/index.ts';
-import { called } from './guarded-calls.ts';
+import { simulateCalls } from './guarded-calls.ts';
 import { retryReference } from './retry-reference.ts';
 
 interface Oracle {
@@ -22,7 +22,7 @@ const oracle = JSON.parse(
   readFileSync(new URL('../../calibration/retry-formulas.json', import.meta.url), 'utf8'),
 ) as Oracle;
 
-const plain = (ms: number): Backoff => ({ kind: 'constant', ms });
+const constantBackoff = (ms: number): Backoff => ({ kind: 'constant', ms });
 
 const worked = oracle.jitterFormulas.find(({ id }) => id === 'decorrelatedV2')?.worked
   ?.delaysSeconds;
@@ -30,7 +30,7 @@ const worked = oracle.jitterFormulas.find(({ id }) => id === 'decorrelatedV2')?.
 describe('the wait before a retry', () => {
   const b = 5;
   const c = 2000;
-  const full = (jitter: 'none' | 'full' | 'equal'): Backoff => {
+  const exponentialBackoff = (jitter: 'none' | 'full' | 'equal'): Backoff => {
     return { kind: 'exponential', ms: b, capMs: c, jitter };
   };
   const draws = fc.tuple(fc.nat(2000), fc.double({ min: 0, max: 1, noNaN: true }));
@@ -39,9 +39,9 @@ describe('the wait before a retry', () => {
     fc.assert(
       fc.property(draws, ([n, r]) => {
         const v = Math.min(c, b * 2 ** n);
-        expect(delayAt(full('none'), n, r)).toBe(v);
-        expect(delayAt(full('full'), n, r)).toBe(r * v);
-        expect(delayAt(full('equal'), n, r)).toBe(v / 2 + (r * v) / 2);
+        expect(delayAt(exponentialBackoff('none'), n, r)).toBe(v);
+        expect(delayAt(exponentialBackoff('full'), n, r)).toBe(r * v);
+        expect(delayAt(exponentialBackoff('equal'), n, r)).toBe(v / 2 + (r * v) / 2);
         const last = 40 + n;
         expect(delayAt({ kind: 'decorrelated', ms: b, capMs: c }, n, r, { ms: last, r: 0 })).toBe(
           Math.min(c, b + r * (3 * last - b)),
@@ -55,34 +55,41 @@ describe('the wait before a retry', () => {
         const linear: Backoff = { kind: 'linear', ms: 8, capMs: 1e6, jitter: share };
         expect(delayAt(linear, n, r)).toEqual(near((n + 1) * 8 * (0.75 + 0.5 * r)));
         // MicroProfile Fault Tolerance.
-        const within: Backoff = { kind: 'constant', ms: 8, jitter: { kind: 'within', ms: 20 } };
-        expect(delayAt(within, n, r)).toEqual(near(Math.max(0, 8 - 20 + 40 * r)));
+        const boundedJitter: Backoff = {
+          kind: 'constant',
+          ms: 8,
+          jitter: { kind: 'within', ms: 20 },
+        };
+        expect(delayAt(boundedJitter, n, r)).toEqual(near(Math.max(0, 8 - 20 + 40 * r)));
       }),
       { seed: 7, numRuns: 200 },
     );
   });
 
   test('that is decorrelated by version 2 has the worked values', () => {
-    const of: Backoff = { kind: 'decorrelated-v2', ms: 1000, capMs: 1e9 };
+    const decorrelated: Backoff = { kind: 'decorrelated-v2', ms: 1000, capMs: 1e9 };
     const delays = [0, 1, 2, 3, 4].map((n) =>
-      delayAt(of, n, 0.5, n === 0 ? undefined : { ms: 0, r: 0.5 }),
+      delayAt(decorrelated, n, 0.5, n === 0 ? undefined : { ms: 0, r: 0.5 }),
     );
     expect(delays.map((ms) => Math.round(ms * 10) / 10_000)).toEqual(worked);
   });
 
   test('is the cap after an overflow, and zero for a base of zero', () => {
     for (const n of [1023, 1024, 1025, 5000]) {
-      const drawn = { ms: 1, r: 0.5 };
+      const previousDelay = { ms: 1, r: 0.5 };
       expect(delayAt({ kind: 'exponential', ms: 3, capMs: 70 }, n, 0.5)).toBe(70);
       expect(delayAt({ kind: 'exponential', ms: 0, capMs: 70 }, n, 0.5)).toBe(0);
-      expect(delayAt({ kind: 'decorrelated-v2', ms: 3, capMs: 70 }, n, 0.5, drawn)).toBe(70);
-      expect(delayAt({ kind: 'decorrelated-v2', ms: 0, capMs: 70 }, n, 0.5, drawn)).toBe(0);
+      expect(delayAt({ kind: 'decorrelated-v2', ms: 3, capMs: 70 }, n, 0.5, previousDelay)).toBe(
+        70,
+      );
+      expect(delayAt({ kind: 'decorrelated-v2', ms: 0, capMs: 70 }, n, 0.5, previousDelay)).toBe(0);
     }
   });
 
   test('in a run is the sampled value, on which the next one depends', () => {
     const one = (backoff: Backoff, levels = 1) =>
-      called([retry({ attempts: 5, backoff, levels })], { script: ['fail'] }, [['a', 0]]).arrivals;
+      simulateCalls([retry({ attempts: 5, backoff, levels })], { script: ['fail'] }, [['a', 0]])
+        .arrivals;
     // With a single level, the random draw r is 0.5, so the waits equal the worked example.
     const times = one({ kind: 'decorrelated-v2', ms: 1000 }).map((line) => Number(line.slice(2)));
     const waits = times.slice(1).map((at, index) => (at - (times[index] ?? 0)) / 1000);
@@ -97,7 +104,7 @@ describe('the wait before a retry', () => {
     ]);
     const spread = new Set(
       Array.from({ length: 30 }, (_, seed) =>
-        called(
+        simulateCalls(
           [retry({ attempts: 2, backoff: { kind: 'decorrelated', ms: 16 }, levels: 4 })],
           { script: ['fail'] },
           [['a', 0]],
@@ -138,9 +145,11 @@ describe('a retry', () => {
           backoff: { kind: 'exponential', ms: base, factor, capMs: 20 },
           ...(totalMs === null ? {} : { totalTime: constant(totalMs) }),
         };
-        const observed = called([retry(options)], { time: constant(takesMs), script: outcomes }, [
-          ['a', 0],
-        ]);
+        const observed = simulateCalls(
+          [retry(options)],
+          { time: constant(takesMs), script: outcomes },
+          [['a', 0]],
+        );
         expect(observed.arrivals).toEqual(expected.begun.map((at) => `a ${at}`));
         expect(observed.ends).toEqual([`a ${expected.ends} ${expected.at}`]);
       }),
@@ -149,25 +158,28 @@ describe('a retry', () => {
   });
 
   test('applies to the listed errors, and never to a call that was not attempted', () => {
-    const tried = (options: RetryOptions, error: string) =>
-      called([retry({ ...options, backoff: plain(1) })], { refuses: () => error }, [['a', 0, 1]])
-        .arrivals.length;
-    expect(tried({}, 'anything')).toBe(3);
-    expect(tried({ on: ['full'] }, 'full')).toBe(3);
-    expect(tried({ on: ['full'] }, 'other')).toBe(1);
-    expect(tried({ on: (error) => error !== 'other' }, 'other')).toBe(1);
-    expect(tried({}, 'breaker-open')).toBe(1);
-    expect(tried({}, 'cancelled')).toBe(1);
-    expect(tried({}, 'bulkhead-full')).toBe(1);
-    expect(tried({ onRejection: true }, 'bulkhead-full')).toBe(3);
-    expect(tried({ onRejection: true, on: () => true }, 'breaker-open')).toBe(1);
+    const attemptsFor = (options: RetryOptions, error: string) =>
+      simulateCalls(
+        [retry({ ...options, backoff: constantBackoff(1) })],
+        { refuses: () => error },
+        [['a', 0, 1]],
+      ).arrivals.length;
+    expect(attemptsFor({}, 'anything')).toBe(3);
+    expect(attemptsFor({ on: ['full'] }, 'full')).toBe(3);
+    expect(attemptsFor({ on: ['full'] }, 'other')).toBe(1);
+    expect(attemptsFor({ on: (error) => error !== 'other' }, 'other')).toBe(1);
+    expect(attemptsFor({}, 'breaker-open')).toBe(1);
+    expect(attemptsFor({}, 'cancelled')).toBe(1);
+    expect(attemptsFor({}, 'bulkhead-full')).toBe(1);
+    expect(attemptsFor({ onRejection: true }, 'bulkhead-full')).toBe(3);
+    expect(attemptsFor({ onRejection: true, on: () => true }, 'breaker-open')).toBe(1);
   });
 
   test('keeps within a budget: a share of the calls in progress, or a bucket', () => {
     const calls = Array.from({ length: 10 }, (_, index) => [`c${index}`, index / 100] as const);
     const created = (budget: RetryOptions['budget'], service = { concurrency: 20 }) =>
-      called(
-        [retry({ attempts: 3, backoff: plain(1), ...(budget && { budget }) })],
+      simulateCalls(
+        [retry({ attempts: 3, backoff: constantBackoff(1), ...(budget && { budget }) })],
         { time: constant(10), script: ['fail'], ...service },
         calls,
       ).arrivals.length;
@@ -181,16 +193,19 @@ describe('a retry', () => {
     const many = Array.from({ length: 100 }, (_, index) => [`c${index}`, index * 100] as const);
     const budget = { kind: 'tokens', capacity: 2, callsPerRetry: 10 } as const;
     expect(
-      called([retry({ attempts: 2, backoff: plain(1), budget })], { script: ['fail'] }, many)
-        .arrivals.length,
+      simulateCalls(
+        [retry({ attempts: 2, backoff: constantBackoff(1), budget })],
+        { script: ['fail'] },
+        many,
+      ).arrivals.length,
     ).toBe(100 + 2 + 9);
   });
 
   test('around another multiplies: 3 layers with 4 attempts make 64 calls', () => {
-    const layer = retry({ attempts: 4, backoff: plain(0) });
-    expect(called([layer, layer, layer], { script: ['fail'] }, [['a', 0]]).arrivals).toHaveLength(
-      64,
-    );
+    const layer = retry({ attempts: 4, backoff: constantBackoff(0) });
+    expect(
+      simulateCalls([layer, layer, layer], { script: ['fail'] }, [['a', 0]]).arrivals,
+    ).toHaveLength(64);
   });
 
   test.each([

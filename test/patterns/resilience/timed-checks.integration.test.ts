@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { assign } from 'xstate';
 import type { BreakerContext } from '../../../src/patterns/resilience/index.ts';
-import { describeBroken, expectSound } from './broken.ts';
+import { describeBugs, expectSound } from './broken.ts';
 import { openTime, slowCalls, timeWindow, totalTime } from './timed-configs.ts';
 
 const allowed = 'as the reference allows';
@@ -41,7 +41,7 @@ describe('under timed timing, a missing rule is caught:', () => {
   const rules = (guards: object, actions: object = {}) =>
     ({ 'circuit-breaker': { guards, actions } }) as never;
   type Args = { readonly context: BreakerContext; readonly event: { readonly type: string } };
-  describeBroken([
+  describeBugs([
     [
       'failures outlive their window',
       rules({

@@ -1,21 +1,21 @@
 /** The timed checks of policies, by the number of calls and of 10 ms ticks. */
 import { constant, uniform } from '../../../src/index.ts';
 import { circuitBreaker, retry } from '../../../src/patterns/resilience/index.ts';
-import { type Ended, timedCheckConfig } from './clocked-calls.ts';
-import { mayHaveEnded, type TimedBreaker } from './timed-reference.ts';
+import { type FinishedCall, timedCheckConfig } from './clocked-calls.ts';
+import { isPossibleLog, type TimedBreaker } from './timed-reference.ts';
 
-const hows = (log: readonly Ended[]) => log.map(([, , how]) => how);
+const outcomesOf = (log: readonly FinishedCall[]) => log.map(([, , how]) => how);
 /** A rejection must be reachable, and so must a response after one. */
-const comesTo = {
-  'a rejection': (log: readonly Ended[]) => hows(log).includes('breaker-open'),
-  'a call let through after one': (log: readonly Ended[]) => {
-    const rejected = hows(log).indexOf('breaker-open');
-    return rejected >= 0 && hows(log).slice(rejected).includes('reply');
+const reaches = {
+  'a rejection': (log: readonly FinishedCall[]) => outcomesOf(log).includes('breaker-open'),
+  'a call let through after one': (log: readonly FinishedCall[]) => {
+    const rejected = outcomesOf(log).indexOf('breaker-open');
+    return rejected >= 0 && outcomesOf(log).slice(rejected).includes('reply');
   },
 };
 
 /** Opens if the last 30 ms, in buckets of 10 ms, have at least two results and at least half are failures. */
-const ofTime: Omit<TimedBreaker, 'openMs'> = {
+const timeWindowRule: Omit<TimedBreaker, 'openMs'> = {
   isBad: (results) => {
     const last = results.at(-1);
     if (last?.failed !== true) return false;
@@ -35,12 +35,12 @@ export const timeWindow = (openMs: number, calls: number, ticks: number) =>
     service: { errorRate: 0.5 },
     calls,
     ticks,
-    allows: (log) => mayHaveEnded({ ...ofTime, openMs: () => openMs }, log),
-    comesTo,
+    allows: (log) => isPossibleLog({ ...timeWindowRule, openMs: () => openMs }, log),
+    reaches,
   });
 
 /** Opens if the last two calls were both slow; a call takes 0 or 10 ms, and 10 is slow. */
-const ofSlow: TimedBreaker = {
+const slowCallRule: TimedBreaker = {
   slowMs: 10,
   openMs: () => 20,
   isBad: (results) => results.length >= 2 && results.slice(-2).every(({ slow }) => slow),
@@ -56,12 +56,12 @@ export const slowCalls = (calls: number, ticks: number) =>
     service: { time: uniform(0, 10) },
     calls,
     ticks,
-    allows: (log) => mayHaveEnded(ofSlow, log),
-    comesTo,
+    allows: (log) => isPossibleLog(slowCallRule, log),
+    reaches,
   });
 
 /** Opens at each failure. The open time grows with each consecutive opening. */
-const ofGrowing: TimedBreaker = {
+const growingOpenRule: TimedBreaker = {
   openMs: (times) => 20 * times,
   isBad: (results) => results.at(-1)?.failed === true,
 };
@@ -75,8 +75,8 @@ export const openTime = (calls: number, ticks: number) =>
     service: { errorRate: 0.5 },
     calls,
     ticks,
-    allows: (log) => mayHaveEnded(ofGrowing, log),
-    comesTo,
+    allows: (log) => isPossibleLog(growingOpenRule, log),
+    reaches,
   });
 
 /** An attempt takes 10 ms and a wait 10 or 20: the last begins no later than 40 ms after the first. */
@@ -91,15 +91,15 @@ export const totalTime = (calls: number, ticks: number) =>
     calls,
     ticks,
     allows: (log) =>
-      log.every(([askedMs, endedMs, how]) => {
-        const tookMs = endedMs - askedMs;
+      log.every(([startMs, endMs, how]) => {
+        const durationMs = endMs - startMs;
         // The call fails when the deadline passes during a backoff, or when the attempt in progress at that time fails.
-        return how === 'reply' ? tookMs <= 50 : tookMs >= 40 && tookMs <= 50;
+        return how === 'reply' ? durationMs <= 50 : durationMs >= 40 && durationMs <= 50;
       }),
-    comesTo: {
+    reaches: {
       'an attempt at the last moment': (log) =>
-        log.some(([askedMs, endedMs]) => endedMs - askedMs === 50),
+        log.some(([startMs, endMs]) => endMs - startMs === 50),
       'a failure when the time is over': (log) =>
-        log.some(([askedMs, endedMs, how]) => how !== 'reply' && endedMs - askedMs === 40),
+        log.some(([startMs, endMs, how]) => how !== 'reply' && endMs - startMs === 40),
     },
   });

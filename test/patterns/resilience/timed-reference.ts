@@ -2,7 +2,7 @@
  * A reference model of when a circuit breaker may admit calls: plain code over the times of sequential calls, without
  * machines or events. It follows docs/semantics.md 16.4.
  */
-import type { Ended } from './clocked-calls.ts';
+import type { FinishedCall } from './clocked-calls.ts';
 
 export interface TimedBreaker {
   /** Whether the results since the breaker closed, each with its time, make it open. */
@@ -23,26 +23,26 @@ export interface Result {
  * Whether the breaker could have produced these outcomes. A call that arrives exactly when the open time ends may be
  * admitted or rejected.
  */
-export function mayHaveEnded(of: TimedBreaker, log: readonly Ended[]): boolean {
+export function isPossibleLog(breaker: TimedBreaker, log: readonly FinishedCall[]): boolean {
   let results: Result[] = [];
   let openUntil: number | undefined;
   let times = 0;
-  for (const [askedMs, endedMs, how] of log) {
-    if (how === 'breaker-open') {
-      if (openUntil === undefined || askedMs > openUntil) return false;
+  for (const [startMs, endMs, outcome] of log) {
+    if (outcome === 'breaker-open') {
+      if (openUntil === undefined || startMs > openUntil) return false;
       continue;
     }
-    const slow = of.slowMs !== undefined && endedMs - askedMs >= of.slowMs;
-    const result: Result = { atMs: endedMs, failed: how !== 'reply', slow };
+    const slow = breaker.slowMs !== undefined && endMs - startMs >= breaker.slowMs;
+    const result: Result = { atMs: endMs, failed: outcome !== 'reply', slow };
     let opens: boolean;
     if (openUntil === undefined) {
       results.push(result);
-      opens = of.isBad(results);
+      opens = breaker.isBad(results);
     } else {
-      if (askedMs < openUntil) return false;
+      if (startMs < openUntil) return false;
       opens = result.failed || result.slow;
     }
-    if (opens) openUntil = endedMs + of.openMs(++times);
+    if (opens) openUntil = endMs + breaker.openMs(++times);
     else if (openUntil !== undefined) {
       openUntil = undefined;
       results = [];

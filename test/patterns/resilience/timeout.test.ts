@@ -13,8 +13,8 @@ import {
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from './broken.ts';
-import { called, contextOf, guardedSystem, type Seen } from './guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
+import { type CallsView, contextOf, guardedSystem, simulateCalls } from './guarded-calls.ts';
 
 const scope = { crashes: 0, loss: false, duplication: false };
 
@@ -22,19 +22,19 @@ describe('a timeout', () => {
   test('ends calls as the reference does: whichever is first', () => {
     const calls = fc.array(fc.tuple(fc.nat(50), fc.nat(40)), { minLength: 1, maxLength: 12 });
     fc.assert(
-      fc.property(calls, fc.nat(30), fc.boolean(), (drawn, limit, abandons) => {
-        const provided = drawn.toSorted(([a], [b]) => a - b);
+      fc.property(calls, fc.nat(30), fc.boolean(), (generated, limit, abandons) => {
+        const provided = generated.toSorted(([a], [b]) => a - b);
         const after = limit + 0.5;
-        const { ends } = called(
+        const { ends } = simulateCalls(
           [timeout({ after: constant(after), mode: abandons ? 'abandon' : 'cooperate' })],
           { time: (input) => constant(input as number), concurrency: 50 },
-          provided.map(([at, takes], index) => [`c${index}`, at, takes] as const),
+          provided.map(([at, durationMs], index) => [`c${index}`, at, durationMs] as const),
         );
         // Work in progress continues, so a cooperative timeout waits for its late, successful response.
-        const expected = provided.map(([at, takes], index) =>
-          abandons && takes > after
+        const expected = provided.map(([at, durationMs], index) =>
+          abandons && durationMs > after
             ? `c${index} timeout ${at + after}`
-            : `c${index} reply ${at + takes}`,
+            : `c${index} reply ${at + durationMs}`,
         );
         expect([...ends].sort()).toEqual([...expected].sort());
       }),
@@ -50,29 +50,37 @@ describe('a timeout', () => {
   ] as const;
 
   test('that abandons a call leaves an orphan, which keeps its worker and takes effect', () => {
-    const { ends, marks } = called([timeout({ after: constant(15) })], one, calls);
+    const { ends, marks } = simulateCalls([timeout({ after: constant(15) })], one, calls);
     // b had not started when it was cancelled, so c finds the worker free.
     expect(ends).toEqual(['a timeout 15', 'b timeout 16', 'c timeout 45']);
     expect(marks).toEqual(['effect 20', 'effect 50']);
-    const untold = called([timeout({ after: constant(15), tells: false })], one, calls);
-    expect(untold.ends).toEqual(['a timeout 15', 'b timeout 16', 'c timeout 45']);
-    expect(untold.marks).toEqual(['effect 20', 'effect 40', 'effect 60']);
+    const withoutCancel = simulateCalls(
+      [timeout({ after: constant(15), tells: false })],
+      one,
+      calls,
+    );
+    expect(withoutCancel.ends).toEqual(['a timeout 15', 'b timeout 16', 'c timeout 45']);
+    expect(withoutCancel.marks).toEqual(['effect 20', 'effect 40', 'effect 60']);
   });
 
   test('that is cooperative fails only the calls that inner layers have cancelled', () => {
-    const { ends } = called([timeout({ after: constant(15), mode: 'cooperate' })], one, calls);
+    const { ends } = simulateCalls(
+      [timeout({ after: constant(15), mode: 'cooperate' })],
+      one,
+      calls,
+    );
     expect(ends).toEqual(['b timeout 16', 'a reply 20', 'c reply 50']);
   });
 
   test('outside a retry is for all attempts, inside for each', () => {
-    const again = retry({ attempts: 3, backoff: { kind: 'constant', ms: 5 } });
+    const retryPolicy = retry({ attempts: 3, backoff: { kind: 'constant', ms: 5 } });
     const limit = timeout({ after: constant(30) });
     const fails = { time: constant(20), script: ['fail'] } as const;
-    expect(called([limit, again], fails, [['a', 0]])).toMatchObject({
+    expect(simulateCalls([limit, retryPolicy], fails, [['a', 0]])).toMatchObject({
       arrivals: ['a 0', 'a 25'],
       ends: ['a timeout 30'],
     });
-    expect(called([again, limit], fails, [['a', 0]])).toMatchObject({
+    expect(simulateCalls([retryPolicy, limit], fails, [['a', 0]])).toMatchObject({
       arrivals: ['a 0', 'a 25', 'a 50'],
       ends: ['a error 70'],
     });
@@ -91,9 +99,11 @@ describe('a timeout', () => {
   });
 });
 
-const late = reachable<Seen>(
+const late = reachable<CallsView>(
   'a time-out',
-  (view) => contextOf<TimeoutContext>(view, 'timeout')?.calls.some((it) => it.isLate) === true,
+  (view) =>
+    contextOf<TimeoutContext>(view, 'timeout')?.calls.some((pendingCall) => pendingCall.isLate) ===
+    true,
 );
 const checkConfig = (
   options: Partial<TimeoutOptions>,
@@ -133,7 +143,7 @@ const chargedOnce: CheckConfig = {
     { effects: 'once' },
     ['a'],
     [
-      invariant<Seen>(
+      invariant<CallsView>(
         'one effect of what was asked once',
         ({ observed }) => observed.effects.size <= 1,
       ),
@@ -155,7 +165,7 @@ describe('in every execution a timeout', () => {
 });
 
 describe('a missing rule is caught:', () => {
-  describeBroken([
+  describeBugs([
     [
       'retry-new-idempotency-key: every attempt is another call',
       {

@@ -12,13 +12,13 @@ const runCheck = (
   system: AnySystem = serviceSystem,
 ) => check(system, { parameters, scope, maxStates: 100_000 });
 
-const faultless = { crashes: 0, loss: false, duplication: false };
+const faultFree = { crashes: 0, loss: false, duplication: false };
 
 describe('in every execution a service', () => {
   test.each([
-    [{}, faultless],
+    [{}, faultFree],
     [{}, { crashes: 1, restarts: 1 }],
-    [{ calls: 3, queue: 2, discipline: 'lifo' }, faultless],
+    [{ calls: 3, queue: 2, discipline: 'lifo' }, faultFree],
     [
       { calls: 3, concurrency: 2 },
       { crashes: 0, duplication: false },
@@ -47,26 +47,26 @@ describe('in every execution a service', () => {
 });
 
 describe('a service with a missing rule is caught', () => {
-  const broken: readonly (readonly [rule: string, Rules, object, object, string])[] = [
+  const bugs: readonly (readonly [rule: string, Rules, object, object, string])[] = [
     [
       'a server for everybody',
       { 'service-desk': { guards: { hasServer: () => true } } },
       {},
-      faultless,
+      faultFree,
       'no more at work than servers',
     ],
     [
       'a place for everybody',
       { 'service-desk': { guards: { hasPlace: () => true } } },
       { calls: 3 },
-      faultless,
+      faultFree,
       'no more waiting than places',
     ],
     [
       'nobody is called from the queue',
       { 'service-desk': { actions: { serveNext: assign({}) } } },
       {},
-      faultless,
+      faultFree,
       'no server idle while calls wait',
     ],
     [
@@ -94,18 +94,18 @@ describe('a service with a missing rule is caught', () => {
       'a server does not become free',
       { 'service-desk': { actions: { release: assign({}) } } },
       {},
-      faultless,
+      faultFree,
       'every call ends',
     ],
     [
       'who is refused is not told',
       { 'service-desk': { actions: { refuseFull: assign({}) } } },
       { calls: 3 },
-      faultless,
+      faultFree,
       'every call ends',
     ],
   ];
-  test.each(broken)('%s', (name, provide, parameters, scope, property) => {
+  test.each(bugs)('%s', (name, provide, parameters, scope, property) => {
     const system = variant(serviceSystem as AnySystem, 'broken', { provide: provide ?? {} });
     const { properties } = runCheck(parameters as never, scope as never, system);
     const violated = properties.filter(({ verdict }) => verdict === 'violated');
@@ -120,7 +120,7 @@ describe('a service with a missing rule is caught', () => {
     // A dispatcher that serves LIFO although FIFO is configured.
     const lifo = { ...wrong, parameters: { ...wrong.parameters, discipline: 'fifo' } };
     const nodes = (input: object) => serviceSystem.nodes({ ...input, discipline: 'lifo' } as never);
-    const { properties } = runCheck({ calls: 3, queue: 2 }, faultless, {
+    const { properties } = runCheck({ calls: 3, queue: 2 }, faultFree, {
       ...lifo,
       nodes,
     } as AnySystem);

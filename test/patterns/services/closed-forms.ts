@@ -32,9 +32,9 @@ export function mmc(lambda: number, c: number) {
  * A birth-death process: a constant arrival rate while there is room, and a departure rate that depends on the
  * population.
  */
-function birthDeath(lambda: number, places: number, deaths: (n: number) => number): number[] {
+function birthDeath(lambda: number, capacity: number, deathRate: (n: number) => number): number[] {
   const p = [1];
-  for (let n = 1; n <= places; n++) p.push(((p[n - 1] ?? 0) * lambda) / deaths(n));
+  for (let n = 1; n <= capacity; n++) p.push(((p[n - 1] ?? 0) * lambda) / deathRate(n));
   const total = p.reduce((sum, item) => sum + item, 0);
   return p.map((item) => item / total);
 }

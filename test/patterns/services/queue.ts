@@ -41,7 +41,7 @@ export function queueSystem(service: ServiceOptions) {
 }
 
 /** The metrics of a run that starts and ends empty: all customers are served before it is over. */
-export function served(
+export function runQueue(
   { service, lambda, arrivals, customers, retries }: Queue,
   seed: number | string,
   trace = false,
@@ -66,18 +66,18 @@ export function served(
 }
 
 /** The mean of a metric over many runs, with its 99.9 % Student's t interval. */
-export interface Estimated {
+export interface Estimate {
   readonly mean: number;
   readonly low: number;
   readonly high: number;
 }
 
-export function estimated(values: readonly number[]): Estimated {
+export function estimateOf(values: readonly number[]): Estimate {
   const n = values.length;
   const mean = values.reduce((sum, value) => sum + value, 0) / n;
   const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
-  const half = jstat.jStat.studentt.inv(0.9995, n - 1) * Math.sqrt(squares / (n - 1) / n);
-  return { mean, low: mean - half, high: mean + half };
+  const halfWidth = jstat.jStat.studentt.inv(0.9995, n - 1) * Math.sqrt(squares / (n - 1) / n);
+  return { mean, low: mean - halfWidth, high: mean + halfWidth };
 }
 
 /** The metrics of one run, in time units. */
@@ -108,14 +108,19 @@ export function measured(
   queue: Queue,
   seeds: number,
   name = 'q',
-): Readonly<Record<keyof Figures, Estimated>> {
+): Readonly<Record<keyof Figures, Estimate>> {
   const runs = Array.from({ length: seeds }, (_, index) => {
-    const { metrics, virtualMs } = served(queue, `${name}/${index + 1}`);
+    const { metrics, virtualMs } = runQueue(queue, `${name}/${index + 1}`);
     return figuresOf(metrics, virtualMs);
   });
-  const of = (key: keyof Figures): Estimated => estimated(runs.map((run) => run[key]));
-  return { w: of('w'), l: of('l'), lost: of('lost'), attempts: of('attempts') };
+  const estimateFigure = (key: keyof Figures): Estimate => estimateOf(runs.map((run) => run[key]));
+  return {
+    w: estimateFigure('w'),
+    l: estimateFigure('l'),
+    lost: estimateFigure('lost'),
+    attempts: estimateFigure('attempts'),
+  };
 }
 
-export const holds = ({ low, high }: Estimated, value: number): boolean =>
+export const holds = ({ low, high }: Estimate, value: number): boolean =>
   low <= value && value <= high;

@@ -8,7 +8,7 @@ import { constant, defineSystem, exponential, run } from '../../../src/index.ts'
 import { defineServices } from '../../../src/patterns/services/index.ts';
 import { sampled } from '../../sizes.ts';
 import { timeout } from './closed-forms.ts';
-import { estimated, type Figures, holds, measured, rate, served, unitMs } from './queue.ts';
+import { estimateOf, type Figures, holds, measured, rate, runQueue, unitMs } from './queue.ts';
 import { type Row, rows } from './rows.ts';
 
 const seeds = 20;
@@ -47,15 +47,15 @@ describe('a service behaves like the queueing model of its options', () => {
 
 describe("Little's law", () => {
   /** The number of customers in the system, integrated over time, from the decisions of the trace. */
-  function area(result: ReturnType<typeof served>): number {
-    let inside = 0;
+  function area(result: ReturnType<typeof runQueue>): number {
+    let inSystem = 0;
     let last = 0;
     let sum = 0;
     for (const { atUs = 0, decision, effects } of result.trace) {
-      sum += inside * (atUs - last);
+      sum += inSystem * (atUs - last);
       last = atUs;
-      if (decision.type === 'invoke') inside++;
-      inside -= effects.filter(
+      if (decision.type === 'invoke') inSystem++;
+      inSystem -= effects.filter(
         (effect) => effect.type === 'mark' && effect.name === 'returned',
       ).length;
     }
@@ -64,7 +64,7 @@ describe("Little's law", () => {
 
   test('is exact on a run that starts and ends empty', () => {
     for (const service of [{ time: rate() }, { time: rate(), discipline: 'lifo' as const }]) {
-      const result = served({ service, lambda: 0.7, customers: 300 }, 'little', true);
+      const result = runQueue({ service, lambda: 0.7, customers: 300 }, 'little', true);
       const { returned, latency } = result.metrics.operations;
       expect(returned).toBe(300);
       expect(area(result)).toBeCloseTo((latency.meanMs ?? 0) * returned, 3);
@@ -76,7 +76,7 @@ describe('users who give up', () => {
   test('are those whose service takes longer than they wait', () => {
     const t = 1;
     const ended = Array.from({ length: seeds }, (_, index) => {
-      const { metrics } = served(
+      const { metrics } = runQueue(
         {
           service: { time: rate(), concurrency: 1000 },
           lambda: 2,
@@ -90,9 +90,9 @@ describe('users who give up', () => {
       return { inTime: returned / arrived, meanTime: spent / arrived / unitMs };
     });
     const { inTime, meanTime } = timeout(t);
-    expect(holds(estimated(ended.map((item) => item.inTime)), inTime)).toBe(true);
-    expect(holds(estimated(ended.map((item) => item.meanTime)), meanTime)).toBe(true);
-    expect(holds(estimated(ended.map((item) => item.inTime)), timeout(1.2).inTime)).toBe(false);
+    expect(holds(estimateOf(ended.map((item) => item.inTime)), inTime)).toBe(true);
+    expect(holds(estimateOf(ended.map((item) => item.meanTime)), meanTime)).toBe(true);
+    expect(holds(estimateOf(ended.map((item) => item.inTime)), timeout(1.2).inTime)).toBe(false);
   });
 });
 
@@ -108,28 +108,30 @@ describe('services that break and are repaired', () => {
     const broken = new Set<string>();
     let last = 0;
     let all = 0;
-    let any = 0;
-    const pass = (until: number): void => {
+    let anyUpMs = 0;
+    const advanceTo = (until: number): void => {
       if (broken.size === 0) all += until - last;
-      if (broken.size < 3) any += until - last;
+      if (broken.size < 3) anyUpMs += until - last;
       last = until;
     };
     for (const { atUs = 0, effects } of trace) {
-      pass(atUs / 1000);
+      advanceTo(atUs / 1000);
       for (const effect of effects)
         if (effect.type === 'mark' && effect.name === 'broke') broken.add(effect.process);
         else if (effect.type === 'mark' && effect.name === 'repaired')
           broken.delete(effect.process);
     }
-    pass(horizonMs);
-    return { all: all / horizonMs, any: any / horizonMs };
+    advanceTo(horizonMs);
+    return { all: all / horizonMs, any: anyUpMs / horizonMs };
   }
 
   test('are available as MTBF / (MTBF + MTTR) says, in series and in parallel', () => {
-    const each = 4 / 5;
+    const availability = 4 / 5;
     const measuredShares = Array.from({ length: seeds }, (_, index) => shares(`up/${index}`));
-    expect(holds(estimated(measuredShares.map(({ all }) => all)), each ** 3)).toBe(true);
-    expect(holds(estimated(measuredShares.map(({ any }) => any)), 1 - (1 - each) ** 3)).toBe(true);
-    expect(holds(estimated(measuredShares.map(({ all }) => all)), 0.75 ** 3)).toBe(false);
+    expect(holds(estimateOf(measuredShares.map(({ all }) => all)), availability ** 3)).toBe(true);
+    expect(
+      holds(estimateOf(measuredShares.map(({ any }) => any)), 1 - (1 - availability) ** 3),
+    ).toBe(true);
+    expect(holds(estimateOf(measuredShares.map(({ all }) => all)), 0.75 ** 3)).toBe(false);
   });
 });

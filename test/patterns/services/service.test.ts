@@ -23,10 +23,10 @@ import {
 } from '../../../src/patterns/services/index.ts';
 
 /** Calls that arrive at these times, and how each ends: `a reply 20`, `b full 3`. */
-function served(
+function serveCalls(
   options: ServiceOptions,
   calls: readonly (readonly [call: string, atMs: number, input?: unknown])[],
-  more: { readonly faults?: readonly Fault[]; readonly seed?: number } = {},
+  overrides: { readonly faults?: readonly Fault[]; readonly seed?: number } = {},
 ) {
   const services = defineServices({ desk: options });
   const system = defineSystem({
@@ -46,7 +46,7 @@ function served(
     latency: constant(0),
     forceLatency: constant(0),
     trace: true,
-    ...more,
+    ...overrides,
   });
   const ends = result.trace.flatMap(({ atUs = 0, decision }) => {
     if (decision.type !== 'deliver' || decision.to !== 'client') return [];
@@ -59,8 +59,8 @@ function served(
     const subject = type === 'reply' ? (output === null ? 'reply' : JSON.stringify(output)) : error;
     return [`${key} ${subject} ${atUs / 1000}`];
   });
-  const desk = result.end.all.find(({ address }) => address === 'desk/desk');
-  const context = desk?.up === true ? (desk.context as DispatcherContext) : undefined;
+  const dispatcher = result.end.all.find(({ address }) => address === 'desk/desk');
+  const context = dispatcher?.up === true ? (dispatcher.context as DispatcherContext) : undefined;
   return { ends, context, metrics: result.metrics, trace: result.trace };
 }
 
@@ -69,7 +69,7 @@ const time = constant(10);
 describe('a service', () => {
   test('limits concurrent and waiting calls, and rejects the rest immediately', () => {
     const calls = ['a', 'b', 'c', 'd', 'e'].map((call, index) => [call, index] as const);
-    expect(served({ time, concurrency: 2, queue: 2 }, calls).ends).toEqual([
+    expect(serveCalls({ time, concurrency: 2, queue: 2 }, calls).ends).toEqual([
       'e full 4',
       'a reply 10',
       'b reply 11',
@@ -81,7 +81,7 @@ describe('a service', () => {
   test('serves calls in FIFO or LIFO order', () => {
     const calls = ['a', 'b', 'c', 'd'].map((call, index) => [call, index] as const);
     const order = (discipline: 'fifo' | 'lifo') =>
-      served({ time, discipline }, calls).ends.map((line) => line[0]);
+      serveCalls({ time, discipline }, calls).ends.map((line) => line[0]);
     expect(order('fifo')).toEqual(['a', 'b', 'c', 'd']);
     expect(order('lifo')).toEqual(['a', 'd', 'c', 'b']);
   });
@@ -92,12 +92,12 @@ describe('a service', () => {
       ['b', 1],
       ['c', 2],
     ] as const;
-    expect(served({ time, waitsAtMost: constant(7) }, calls).ends).toEqual([
+    expect(serveCalls({ time, waitsAtMost: constant(7) }, calls).ends).toEqual([
       'b waited 8',
       'c waited 9',
       'a reply 10',
     ]);
-    expect(served({ time, waitsAtMost: constant(9.5) }, calls).ends).toEqual([
+    expect(serveCalls({ time, waitsAtMost: constant(9.5) }, calls).ends).toEqual([
       'a reply 10',
       'c waited 11.5',
       'b reply 20',
@@ -107,7 +107,7 @@ describe('a service', () => {
   test('derives the service time from the input', () => {
     const byInput = (input: unknown) => constant(input as number);
     expect(
-      served({ time: byInput }, [
+      serveCalls({ time: byInput }, [
         ['a', 0, 7],
         ['b', 0, 3],
       ]).ends,
@@ -117,24 +117,24 @@ describe('a service', () => {
   test('fails by input, by a script of attempts, and as often as its error rate says', () => {
     const refuses = (input: unknown) => (input === 'bad' ? 'no such thing' : undefined);
     expect(
-      served({ refuses }, [
+      serveCalls({ refuses }, [
         ['a', 0, 'bad'],
         ['b', 1, 'good'],
       ]).ends,
     ).toEqual(['a no such thing 0', 'b "good" 1']);
-    const again = [
+    const repeatedCalls = [
       ['a', 0],
       ['a', 20],
       ['b', 30],
       ['a', 40],
     ] as const;
-    expect(served({ script: ['fail', 'silent', 'reply'] }, again).ends).toEqual([
+    expect(serveCalls({ script: ['fail', 'silent', 'reply'] }, repeatedCalls).ends).toEqual([
       'a error 0',
       'b error 30',
       'a reply 40',
     ]);
     const many = Array.from({ length: 1000 }, (_, index) => [`c${index}`, index] as const);
-    const { errors } = served({ errorRate: 0.2 }, many).metrics.operations;
+    const { errors } = serveCalls({ errorRate: 0.2 }, many).metrics.operations;
     // The standard deviation is 12.6.
     expect(Math.abs(errors - 200)).toBeLessThan(3.3 * 12.6);
   });
@@ -146,17 +146,19 @@ describe('a service', () => {
       ['b', 40],
     ] as const;
     const response = () => 'done';
-    expect(served({ time, effects: 'every', answer: response }, calls)).toMatchObject({
+    expect(serveCalls({ time, effects: 'every', answer: response }, calls)).toMatchObject({
       ends: ['a "done" 10', 'a "done" 30', 'b "done" 50'],
       context: { effects: 3 },
     });
-    expect(served({ time, effects: 'once', answer: response }, calls)).toMatchObject({
+    expect(serveCalls({ time, effects: 'once', answer: response }, calls)).toMatchObject({
       // The duplicate gets the cached response, without any work.
       ends: ['a "done" 10', 'a "done" 20', 'b "done" 50'],
       context: { effects: 2 },
     });
     const faults: readonly Fault[] = [{ fault: 'crash', node: 'desk', atMs: 15, forMs: 1 }];
-    expect(served({ time, effects: 'once', answer: response }, calls, { faults })).toMatchObject({
+    expect(
+      serveCalls({ time, effects: 'once', answer: response }, calls, { faults }),
+    ).toMatchObject({
       ends: ['a "done" 10', 'a "done" 20', 'b "done" 50'],
       context: { effects: 2 },
     });
@@ -167,13 +169,13 @@ describe('a service', () => {
       ['a', 0],
       ['a', 5],
     ] as const;
-    expect(served({ time, effects: 'once' }, twice).ends).toEqual(['a reply 10']);
-    expect(served({ time, effects: 'every' }, twice).ends).toHaveLength(2);
+    expect(serveCalls({ time, effects: 'once' }, twice).ends).toEqual(['a reply 10']);
+    expect(serveCalls({ time, effects: 'every' }, twice).ends).toHaveLength(2);
   });
 
   test('loses its work in progress when it crashes', () => {
     const faults: readonly Fault[] = [{ fault: 'crash', node: 'desk', atMs: 5, forMs: 1 }];
-    const { ends } = served(
+    const { ends } = serveCalls(
       { time },
       [
         ['a', 0],
@@ -187,7 +189,7 @@ describe('a service', () => {
 
   test('on a slow node takes proportionally longer to work, with unchanged waiting limits', () => {
     const faults: readonly Fault[] = [{ fault: 'slow', node: 'desk', factor: 3 }];
-    const { ends } = served(
+    const { ends } = serveCalls(
       { time, waitsAtMost: constant(12) },
       [
         ['a', 0],
@@ -206,7 +208,7 @@ describe('a service', () => {
       ['c', 24],
       ['d', 26],
     ] as const;
-    const { ends } = served({ time, breakdowns }, calls);
+    const { ends } = serveCalls({ time, breakdowns }, calls);
     expect(ends).toEqual(['b unavailable 16', 'a reply 20', 'c unavailable 24', 'd reply 36']);
   });
 
@@ -247,7 +249,7 @@ describe('a caller', () => {
         reply: { actions: emit(mark('returned')) },
       },
     });
-  const calling = (id: string) =>
+  const callerSystem = (id: string) =>
     defineSystem({
       name: 'calling',
       nodes: () => ({
@@ -261,12 +263,12 @@ describe('a caller', () => {
 
   test('reaches a service by its id', () => {
     const operations = [{ process: 'caller', operation: { type: 'GO' } }];
-    const { metrics } = run(calling('payments'), { seed: 1, operations });
+    const { metrics } = run(callerSystem('payments'), { seed: 1, operations });
     expect(metrics.operations.returned).toBe(1);
   });
 
   test('of an id that the registry does not hold is rejected before any effect', () => {
-    expect(() => run(calling('payment'), { seed: 1 })).toThrow(
+    expect(() => run(callerSystem('payment'), { seed: 1 })).toThrow(
       'there is no service "payment"; did you mean "payments"?',
     );
   });
@@ -278,7 +280,7 @@ describe('a caller', () => {
       atMs: index,
     }));
     const options = { seed: 1, latency: constant(0), operations };
-    expect(run(calling('stock'), options).metrics.messagesByType.reply?.sent).toBe(1);
+    expect(run(callerSystem('stock'), options).metrics.messagesByType.reply?.sent).toBe(1);
     const two = defineSystem({
       name: 'two',
       nodes: () => ({
@@ -302,17 +304,17 @@ describe('a caller', () => {
 
 describe('a loop over the operations that a client declares', () => {
   const request = { type: 'REQUEST', service: 'service' } as const;
-  const responded = (more: object) =>
+  const responded = (overrides: object) =>
     run(serviceSystem, {
       seed: 1,
       parameters: { queue: 1000 },
-      workload: [{ loop: 'open', arrivals: { kind: 'poisson', perSecond: 30 }, ...more }],
+      workload: [{ loop: 'open', arrivals: { kind: 'poisson', perSecond: 30 }, ...overrides }],
     }).metrics;
 
   test.each([{}, { mix: [{ operation: request }] }])(
     'gives each call a new key, so that the service executes each: %j',
-    ({ ...more }) => {
-      const { marks, operations } = responded({ ...more, operations: 50 });
+    ({ ...overrides }) => {
+      const { marks, operations } = responded({ ...overrides, operations: 50 });
       expect([marks.effect, operations.returned]).toEqual([50, 50]);
     },
   );

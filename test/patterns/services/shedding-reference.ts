@@ -23,7 +23,7 @@ export function sheddingReference(
 ): readonly (readonly [ends: string, atMs: number])[] {
   const never = Number.POSITIVE_INFINITY;
   const ends: [string, number][] = calls.map(() => ['', 0]);
-  const of = (index: number): SheddingCall => calls[index] as SheddingCall;
+  const callAt = (index: number): SheddingCall => calls[index] as SheddingCall;
   let line: { index: number; until: number }[] = [];
   let working: { index: number; until: number } | null = null;
   /** The time since which the queue has been non-empty. */
@@ -48,11 +48,13 @@ export function sheddingReference(
         continue;
       }
       ends[working?.index ?? 0] = ['reply', result];
-      const max = Math.max(...line.map(({ index }) => of(index).priority));
-      const best = line.filter(({ index }) => of(index).priority === max);
+      const max = Math.max(...line.map(({ index }) => callAt(index).priority));
+      const best = line.filter(({ index }) => callAt(index).priority === max);
       const next = discipline === 'fifo' ? best[0] : best.at(-1);
       working =
-        next === undefined ? null : { index: next.index, until: result + of(next.index).takesMs };
+        next === undefined
+          ? null
+          : { index: next.index, until: result + callAt(next.index).takesMs };
       if (next !== undefined) leave(next.index, null, '');
     }
   };
@@ -65,9 +67,9 @@ export function sheddingReference(
     const isStanding = sheds !== null && since !== null && atMs - since >= sheds.intervalMs;
     const wait = sheds === null ? never : isStanding ? sheds.targetMs : sheds.intervalMs;
     if (queue !== null && line.length >= queue) {
-      const least = Math.min(...line.map((item) => of(item.index).priority));
-      const victim = line.findLast((candidate) => of(candidate.index).priority === least);
-      if (victim === undefined || priority <= least) {
+      const minPriority = Math.min(...line.map((item) => callAt(item.index).priority));
+      const victim = line.findLast((candidate) => callAt(candidate.index).priority === minPriority);
+      if (victim === undefined || priority <= minPriority) {
         ends[index] = ['full', atMs];
         return;
       }

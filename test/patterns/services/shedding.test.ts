@@ -8,8 +8,8 @@ import {
   defineServices,
   type ServiceOptions,
 } from '../../../src/patterns/services/index.ts';
-import { type CheckConfig, describeBroken, expectSound } from '../resilience/broken.ts';
-import { called, guardedServices, type Seen } from '../resilience/guarded-calls.ts';
+import { type CheckConfig, describeBugs, expectSound } from '../resilience/broken.ts';
+import { type CallsView, guardedServices, simulateCalls } from '../resilience/guarded-calls.ts';
 import { sheddingReference } from './shedding-reference.ts';
 
 interface Input {
@@ -36,18 +36,18 @@ describe('a service with load shedding', () => {
       }),
     });
     fc.assert(
-      fc.property(arbitrary, ({ queue, discipline, sheds, calls: drawn }) => {
+      fc.property(arbitrary, ({ queue, discipline, sheds, calls: generated }) => {
         let at = 0;
         // Offset by hundredths and thousandths, so that no two events coincide.
-        const calls = drawn.map(([gap, takes, matters], index) => {
+        const calls = generated.map(([gap, duration, importance], index) => {
           at += gap + 1.01;
-          return { atMs: at, takesMs: takes + ((index * 7) % 100) / 1000, priority: matters };
+          return { atMs: at, takesMs: duration + ((index * 7) % 100) / 1000, priority: importance };
         });
         const delay = sheds && {
           intervalMs: sheds.interval + 0.503,
           targetMs: sheds.target + 0.305,
         };
-        const { ends } = called(
+        const { ends } = simulateCalls(
           [],
           {
             queue,
@@ -78,7 +78,7 @@ describe('a service with load shedding', () => {
     // A call each 10 ms, each taking 20.
     const calls = Array.from({ length: 100 }, (_, index) => [`c${index}`, index * 10] as const);
     const inTime = (options: ServiceOptions) =>
-      called([], { time: constant(20), ...options }, calls).ends.filter((line) => {
+      simulateCalls([], { time: constant(20), ...options }, calls).ends.filter((line) => {
         const [call, end, time] = line.split(' ');
         return end === 'reply' && Number(time) - Number(call?.slice(1)) * 10 <= 100;
       }).length;
@@ -100,12 +100,12 @@ describe('a service with load shedding', () => {
   });
 });
 
-const dispatcherOf = (view: Seen): DispatcherContext | undefined => {
+const dispatcherOf = (view: CallsView): DispatcherContext | undefined => {
   const all = view.all as readonly { address: string; up: boolean; context: unknown }[];
-  const desk = all.find(({ address }) => address === 'service/desk');
-  return desk?.up === true ? (desk.context as DispatcherContext) : undefined;
+  const dispatcher = all.find(({ address }) => address === 'service/desk');
+  return dispatcher?.up === true ? (dispatcher.context as DispatcherContext) : undefined;
 };
-const waiting = (view: Seen) => dispatcherOf(view)?.waiting ?? [];
+const waiting = (view: CallsView) => dispatcherOf(view)?.waiting ?? [];
 /** A call's key gives its priority: b2 is more important than a1. */
 const priorityOfKey = (key: string): number => Number(key.slice(1));
 
@@ -119,11 +119,11 @@ const checkConfig = (
     { service: options },
     keys.map((key) => ['service', key, priorityOfKey(key)] as const),
     [
-      invariant<Seen>('a queue is noted while calls wait', (view) => {
-        const noted = dispatcherOf(view)?.congestion !== 'none';
-        return options.sheds === undefined || noted === waiting(view).length > 0;
+      invariant<CallsView>('a queue is noted while calls wait', (view) => {
+        const isCongested = dispatcherOf(view)?.congestion !== 'none';
+        return options.sheds === undefined || isCongested === waiting(view).length > 0;
       }),
-      invariant<Seen>(
+      invariant<CallsView>(
         'no more waiting than places',
         (view) => waiting(view).length <= (options.queue ?? 9),
       ),
@@ -136,22 +136,27 @@ const checkConfig = (
 const delayed = checkConfig(
   { sheds: { interval: constant(20), target: constant(5) } },
   ['a0', 'b0', 'c0'],
-  [reachable<Seen>('the queue stands', (view) => dispatcherOf(view)?.congestion === 'standing')],
+  [
+    reachable<CallsView>(
+      'the queue stands',
+      (view) => dispatcherOf(view)?.congestion === 'standing',
+    ),
+  ],
 );
 const ranked = checkConfig(
   { queue: 2, priority: (input) => (input as number) ?? 0 },
   ['a1', 'b1', 'c2', 'd3'],
   [
-    transition<Seen>('who is displaced matters least', (before, after) => {
+    transition<CallsView>('who is displaced matters least', (before, after) => {
       const served = dispatcherOf(after)?.working.map(({ key }) => key) ?? [];
-      const gone = waiting(before).filter(
+      const dropped = waiting(before).filter(
         ({ key }) => !served.includes(key) && !waiting(after).some((item) => item.key === key),
       );
-      return gone.every((item) =>
+      return dropped.every((item) =>
         waiting(after).every(({ key }) => priorityOfKey(key) >= priorityOfKey(item.key)),
       );
     }),
-    transition<Seen>('who is served matters most', (before, after) => {
+    transition<CallsView>('who is served matters most', (before, after) => {
       const next = waiting(before).find(({ key }) =>
         dispatcherOf(after)?.working.some((item) => item.key === key),
       );
@@ -169,29 +174,29 @@ test('in every execution a service with load shedding satisfies its guarantees',
 });
 
 describe('a service with load shedding and a missing rule is caught:', () => {
-  const desk = (rules: object) => ({ 'service-desk': rules }) as never;
-  describeBroken([
+  const dispatcher = (rules: object) => ({ 'service-desk': rules }) as never;
+  describeBugs([
     [
       'what was noted of the queue stays',
-      desk({ actions: { noteEmpty: assign({}) } }),
+      dispatcher({ actions: { noteEmpty: assign({}) } }),
       delayed,
       'a queue is noted while calls wait',
     ],
     [
       'it is never said to stand',
-      desk({ actions: { noteStanding: assign({}) } }),
+      dispatcher({ actions: { noteStanding: assign({}) } }),
       delayed,
       'the queue stands',
     ],
     [
       'who is shed is not told',
-      desk({ actions: { giveUp: assign({ waiting: [] }) } }),
+      dispatcher({ actions: { giveUp: assign({ waiting: [] }) } }),
       delayed,
       'every call ends',
     ],
     [
       'the wrong one makes room',
-      desk({
+      dispatcher({
         actions: {
           displace: assign({
             waiting: (({ context }: { context: DispatcherContext }) =>
@@ -204,7 +209,7 @@ describe('a service with load shedding and a missing rule is caught:', () => {
     ],
     [
       'nobody makes room',
-      desk({ actions: { displace: assign({}) } }),
+      dispatcher({ actions: { displace: assign({}) } }),
       ranked,
       'no more waiting than places',
     ],

@@ -5,7 +5,7 @@ import { canonical } from '../../../src/model/data/plain-data.ts';
 import {
   callAt,
   callsOfKey,
-  lowestFreePlace,
+  nextFreeSlot,
   withCall,
   withCallReplaced,
   withoutCall,
@@ -33,10 +33,10 @@ test('a table has the rows that were inserted and not removed, and equal tables 
     fc.property(changes, (list) => {
       const plain = new Map<string, number>();
       let table: Table<number> = emptyTable;
-      for (const [puts, name, row] of list) {
-        if (puts) plain.set(name, row);
+      for (const [isPut, name, row] of list) {
+        if (isPut) plain.set(name, row);
         else plain.delete(name);
-        table = puts ? withRow(table, name, row) : withoutRow(table, name);
+        table = isPut ? withRow(table, name, row) : withoutRow(table, name);
       }
       expect(table.size).toBe(plain.size);
       expect(new Map(entriesOf(table))).toEqual(plain);
@@ -74,21 +74,21 @@ test('an indexed call list agrees with a linear search, also for earlier version
         note: 0,
       }));
       const lists: (readonly Call[])[] = [initial];
-      for (const [how, which, back] of list) {
-        const calls = lists.at(-1 - (back % lists.length)) as readonly Call[];
-        expect(lowestFreePlace(calls)).toBe(lowestFree(calls));
-        const one = calls[which % Math.max(1, calls.length)];
-        const fresh = { key: `k${which % 7}`, place: lowestFree(calls), note: 0 };
+      for (const [editKind, choice, versionsBack] of list) {
+        const calls = lists.at(-1 - (versionsBack % lists.length)) as readonly Call[];
+        expect(nextFreeSlot(calls)).toBe(lowestFree(calls));
+        const one = calls[choice % Math.max(1, calls.length)];
+        const fresh = { key: `k${choice % 7}`, place: lowestFree(calls), note: 0 };
         const changed =
-          how === 0 && one !== undefined
+          editKind === 0 && one !== undefined
             ? withoutCall(calls, one)
-            : how === 1 && one !== undefined
+            : editKind === 1 && one !== undefined
               ? withCallReplaced(calls, one, { ...one, note: one.note + 1 })
               : withCall(calls, fresh);
         const plain =
-          how === 0 && one !== undefined
+          editKind === 0 && one !== undefined
             ? calls.filter((other) => other !== one)
-            : how === 1 && one !== undefined
+            : editKind === 1 && one !== undefined
               ? calls.map((other) => (other === one ? { ...one, note: one.note + 1 } : other))
               : [...calls, fresh];
         expect(changed).toEqual(plain);

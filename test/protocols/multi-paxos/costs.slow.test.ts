@@ -16,9 +16,9 @@ function cost(id: string) {
   return found;
 }
 
-function faultless(servers: number, commands: number, w = 5): Run {
+function runFaultFree(servers: number, commands: number, writeMs = 5): Run {
   const parameters = { servers, commands, clients: 1, firstLeader: true };
-  const settings = { latency: constant(10), forceLatency: constant(w) };
+  const settings = { latency: constant(10), forceLatency: constant(writeMs) };
   const result = run(multiPaxos, { seed: 1, scenario: 'fault-free', parameters, ...settings });
   expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
   return result;
@@ -30,7 +30,7 @@ const change = cost('multiPaxosLeaderChange');
 
 describe.each([2, 3, 4, 5, 7, 9])('n = %i', (n) => {
   test(`a slot costs ${steady.messages} messages and ${steady.forcedWrites} forces`, () => {
-    const [one, five] = [faultless(n, 1), faultless(n, 5)];
+    const [one, five] = [runFaultFree(n, 1), runFaultFree(n, 5)];
     for (const [slots, result] of [
       [1, one],
       [5, five],
@@ -43,27 +43,27 @@ describe.each([2, 3, 4, 5, 7, 9])('n = %i', (n) => {
   });
 
   test(`a leader change costs ${change.messages} messages and ${change.forcedWrites} forces`, () => {
-    const result = faultless(n, 1);
+    const result = runFaultFree(n, 1);
     expect(sent(result, '1a') + sent(result, '1b')).toBe(evaluate(change.messages ?? '', { n }));
     const forced = result.metrics.writes.forced - evaluate(steady.forcedWrites ?? '', { n });
     expect(forced).toBe(evaluate(change.forcedWrites ?? '', { n }));
   });
 
   test(`the leader has learnt after ${steady.delaysToLearn} delays, a client after 4`, () => {
-    const { maxMs, minMs } = faultless(n, 5, 0).metrics.operations.latency;
+    const { maxMs, minMs } = runFaultFree(n, 5, 0).metrics.operations.latency;
     expect([minMs, maxMs]).toEqual([10 * ((steady.delaysToLearn ?? 0) + 2), 40]);
   });
 });
 
 test('equals the published rows', () => {
   for (const { n, multiPaxosSteadyState } of oracle.rows) {
-    const result = faultless(n, 3);
+    const result = runFaultFree(n, 3);
     expect((sent(result, '2a') + sent(result, '2b')) / 3).toBe(multiPaxosSteadyState);
   }
 });
 
 test('a single server needs no messages', () => {
-  const result = faultless(1, 3);
+  const result = runFaultFree(1, 3);
   expect(sent(result, '2a') + sent(result, '1a')).toBe(0);
   expect(result.metrics.writes.forced).toBe(4);
 });

@@ -20,11 +20,11 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
     const profile = swarm(multiPaxos, seed, { parameters });
     const requested = (horizonMs: number): Run =>
       run(multiPaxos, { seed, parameters, ...profile, horizonMs });
-    const inTime = requested(profile.horizonMs);
+    const firstRun = requested(profile.horizonMs);
     // A slow disk takes seconds per record, so give a run that is merely slow more time.
-    const result = ['stuck', 'unknown'].includes(inTime.outcome)
+    const result = ['stuck', 'unknown'].includes(firstRun.outcome)
       ? requested(profile.horizonMs + 60_000)
-      : inTime;
+      : firstRun;
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     if (result.outcome === 'blocked')
       expect(result.reason, `seed ${seed}`).toMatch(

@@ -25,14 +25,14 @@ const step = fc.record({
   command: fc.constantFrom('x', 'y'),
 });
 
-interface Reached {
+interface Snapshot {
   readonly observed: ObservedMultiPaxos;
   readonly votes: readonly (readonly SlotVote[])[];
 }
 
 const properties = [logAgreement, logValidity, oneChosen, appliedIsChosen, oneCommandPerBallot];
 
-function judged(observed: ObservedMultiPaxos): readonly boolean[] {
+function evaluateProperties(observed: ObservedMultiPaxos): readonly boolean[] {
   const view = { observed, parameters: { servers: 3, phase1Quorum: 0, phase2Quorum: 0 } };
   return properties.map((property) => property.holds(view as never));
 }
@@ -41,16 +41,16 @@ test('incrementally counted votes give the same result as a full recount', () =>
   const violated = properties.map(() => 0);
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
-      const nothing: Reached = { observed: observer.initial, votes: [[], [], []] };
-      const reached = [nothing];
+      const initialSnapshot: Snapshot = { observed: observer.initial, votes: [[], [], []] };
+      const reached = [initialSnapshot];
       for (const { from, server, does, ballot, slot, command } of steps) {
-        const before = reached[from] ?? (reached.at(-1) as Reached);
+        const before = reached[from] ?? (reached.at(-1) as Snapshot);
         const entry = { slot, command: { text: command } };
-        const own = withVotes(before.votes[server] ?? [], ballot, [entry]);
+        const serverVotes = withVotes(before.votes[server] ?? [], ballot, [entry]);
         const mark: ObservedMark = {
           process: `s${server + 1}`,
           ...(does === 'vote'
-            ? { name: 'voted', data: { votes: own } }
+            ? { name: 'voted', data: { votes: serverVotes } }
             : does === 'apply'
               ? { name: 'applied', data: { index: slot, command: entry.command } }
               : { name: 'proposed', data: { command: entry.command } }),
@@ -61,11 +61,11 @@ test('incrementally counted votes give the same result as a full recount', () =>
         expect(observer.on(before.observed, structuredClone(mark))).toEqual(observed);
         reached.push({
           observed,
-          votes: does === 'vote' ? before.votes.with(server, own) : before.votes,
+          votes: does === 'vote' ? before.votes.with(server, serverVotes) : before.votes,
         });
-        const responses = judged(observed);
-        judged(nothing.observed);
-        expect(judged(observed)).toEqual(responses);
+        const responses = evaluateProperties(observed);
+        evaluateProperties(initialSnapshot.observed);
+        expect(evaluateProperties(observed)).toEqual(responses);
         for (const [index, holds] of responses.entries())
           if (!holds) violated[index] = (violated[index] ?? 0) + 1;
       }

@@ -6,7 +6,7 @@ import { storeBugs } from '../../bugs/store-bugs.ts';
 import { swarmRunOfStore } from '../stores.ts';
 
 const store = kvMultiPaxos as AnySystem;
-const broken = (bug: keyof typeof storeBugs): AnySystem =>
+const withBug = (bug: keyof typeof storeBugs): AnySystem =>
   variant(store, bug, storeBugs[bug] as object) as AnySystem;
 const violatedIn = ({ properties }: Run): readonly string[] =>
   properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
@@ -45,17 +45,19 @@ describe('a command that is sent again', () => {
   test('is executed once in a session, and twice without', () => {
     const scenario = 'lost-answer';
     expect(violatedIn(run(store, { seed: 1, scenario }))).toEqual([]);
-    expect(violatedIn(run(broken('no-sessions'), { seed: 1, scenario }))).toEqual(['linearizable']);
+    expect(violatedIn(run(withBug('no-sessions'), { seed: 1, scenario }))).toEqual([
+      'linearizable',
+    ]);
   });
 
   test('is executed twice within 60 profiles, too', () => {
-    expect(firstSeed(broken('no-sessions'), 'linearizable', 60)).toBeDefined();
+    expect(firstSeed(withBug('no-sessions'), 'linearizable', 60)).toBeDefined();
   });
 });
 
 describe('a read that does not go through the log', () => {
   test('is stale at a server that has not learnt what is chosen', () => {
-    const result = run(broken('reads-of-anybody'), {
+    const result = run(withBug('reads-of-anybody'), {
       seed: 1,
       scenario: 'read-after-leader-change',
     });
@@ -73,12 +75,12 @@ describe('a read that does not go through the log', () => {
       ],
     };
     expect(run(store, options).verdict).toBe('holds');
-    const result = run(broken('reads-of-deposed-leader'), options);
+    const result = run(withBug('reads-of-deposed-leader'), options);
     expect(violatedIn(result)).toEqual(['linearizable']);
   });
 
   test('is stale within 60 profiles, too', () => {
-    expect(firstSeed(broken('reads-of-anybody'), 'linearizable', 60)).toBeDefined();
+    expect(firstSeed(withBug('reads-of-anybody'), 'linearizable', 60)).toBeDefined();
   });
 });
 
@@ -91,7 +93,7 @@ test('a write that is acknowledged while only the leader has it violates durabil
     ],
   };
   expect(run(store, options).verdict).toBe('holds');
-  const result = run(broken('acknowledged-alone'), options);
+  const result = run(withBug('acknowledged-alone'), options);
   expect(violatedIn(result)).toEqual(['acknowledged writes are kept']);
 });
 

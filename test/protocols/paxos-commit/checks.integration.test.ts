@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, run, variant } from '../../../src/index.ts';
 import { fasterPaxosCommit, paxosCommit } from '../../../src/protocols/index.ts';
 
-const sized = (participants: number, acceptorFailures: number, leaders: number) => ({
+const sizeParameters = (participants: number, acceptorFailures: number, leaders: number) => ({
   participants,
   acceptorFailures,
   leaders,
@@ -13,33 +13,36 @@ const sized = (participants: number, acceptorFailures: number, leaders: number) 
   votes: 'yes',
 });
 /** Messages stay in the network, and each may arrive late, again or never. */
-const overSet = (system: AnySystem) =>
+const withSetNetwork = (system: AnySystem) =>
   variant(system, 'over-a-set', { network: { order: 'set' } }) as AnySystem;
 
 describe.each([paxosCommit as AnySystem, fasterPaxosCommit as AnySystem])('$name', (system) => {
   test('is safe and live with arbitrary timeouts: three separate acceptors, any votes', () => {
-    const parameters = { ...sized(1, 1, 1), votes: 'any' };
-    const { verdict, complete } = check(overSet(system), { parameters, scope: { crashes: 0 } });
+    const parameters = { ...sizeParameters(1, 1, 1), votes: 'any' };
+    const { verdict, complete } = check(withSetNetwork(system), {
+      parameters,
+      scope: { crashes: 0 },
+    });
     expect([verdict, complete]).toEqual(['holds', true]);
   });
 
   test('needs more than one acceptor (F = 0 blocks), and two leaders suffice', () => {
-    const response = check(overSet(system), {
-      parameters: sized(1, 0, 2),
+    const response = check(withSetNetwork(system), {
+      parameters: sizeParameters(1, 0, 2),
       scope: { crashes: 1 },
       stopAtViolation: false,
     });
-    const broken = response.properties.filter(({ verdict }) => verdict !== 'holds');
-    expect(broken.map(({ name }) => name)).toEqual(['non-blocking']);
+    const notHolding = response.properties.filter(({ verdict }) => verdict !== 'holds');
+    expect(notHolding.map(({ name }) => name)).toEqual(['non-blocking']);
     expect(response.complete).toBe(true);
   });
 
   test.each([0, 1])('breaks when one disk is lost, F = %i', (acceptorFailures) => {
-    const safety = variant(overSet(system), 'safety', {
+    const safety = variant(withSetNetwork(system), 'safety', {
       properties: system.properties.filter(({ kind }) => kind === 'invariant') as never,
     }) as AnySystem;
     const { properties } = check(safety, {
-      parameters: sized(1, acceptorFailures, 1),
+      parameters: sizeParameters(1, acceptorFailures, 1),
       scope: { crashes: 1, diskLosses: 1 },
       maxStates: 200_000,
     });

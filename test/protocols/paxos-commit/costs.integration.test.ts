@@ -7,7 +7,7 @@ import type { AnySystem } from '../../../src/index.ts';
 import { fasterPaxosCommit, paxosCommit } from '../../../src/protocols/index.ts';
 import { evaluate } from '../../calibration/formula.ts';
 import costs from '../../calibration/gray-lamport-costs.json' with { type: 'json' };
-import { faultless, marked, type Settings, sent } from './measured.ts';
+import { markTimes, runFaultFree, type Settings, sent } from './measured.ts';
 
 /** The accounting conventions of the paper, and which roles share a node in each. */
 const placements = {
@@ -29,21 +29,21 @@ describe.each(protocols)('%s: a commit without faults', (name, system) => {
   const apart = row('messagesNoColocation')[name];
   test(`costs ${apart} messages without co-location`, () => {
     for (const { n, f } of sizes) {
-      const result = faultless(system, { n, f }, { placement: placements.noColocation });
+      const result = runFaultFree(system, { n, f }, { placement: placements.noColocation });
       expect(result.metrics.messages.sent, `N = ${n}, F = ${f}`).toBe(
         evaluate(apart, { N: n, F: f }),
       );
     }
   });
 
-  const together = row('messagesColocated')[name];
+  const colocated = row('messagesColocated')[name];
   // The formula assumes that F + 1 acceptors share nodes with participants. An acceptor on its own node needs one more
   // vote message, and in the faster variant also one more response.
   const each = name === 'paxosCommit' ? 1 : 2;
-  test(`costs ${together} messages with co-location, and ${each} more for each acceptor apart`, () => {
+  test(`costs ${colocated} messages with co-location, and ${each} more for each acceptor apart`, () => {
     for (const { n, f } of sizes) {
-      const result = faultless(system, { n, f }, { placement: placements.colocated });
-      const formula = evaluate(together, { N: n, F: f });
+      const result = runFaultFree(system, { n, f }, { placement: placements.colocated });
+      const formula = evaluate(colocated, { N: n, F: f });
       const apart = each * Math.max(0, f + 1 - n);
       expect(result.metrics.messages.sent, `N = ${n}, F = ${f}`).toBe(formula + apart);
     }
@@ -53,17 +53,17 @@ describe.each(protocols)('%s: a commit without faults', (name, system) => {
   test(`costs ${writes} stable writes, wherever the processes are`, () => {
     for (const placement of Object.values(placements))
       for (const { n, f } of sizes) {
-        const { metrics } = faultless(system, { n, f }, { placement });
+        const { metrics } = runFaultFree(system, { n, f }, { placement });
         expect(metrics.writes.forced, `N = ${n}, F = ${f}`).toBe(evaluate(writes, { N: n, F: f }));
       }
   });
 
   test('equals the published rows', () => {
     for (const { n, f, messagesNoColocation, messagesColocated, stableWrites } of costs.rows) {
-      const measured = (placement: string) => faultless(system, { n, f }, { placement }).metrics;
+      const measured = (placement: string) => runFaultFree(system, { n, f }, { placement }).metrics;
       const apart = measured(placements.noColocation);
-      const together = measured(placements.colocated);
-      expect([apart.messages.sent, together.messages.sent, apart.writes.forced]).toEqual([
+      const colocated = measured(placements.colocated);
+      expect([apart.messages.sent, colocated.messages.sent, apart.writes.forced]).toEqual([
         messagesNoColocation[name],
         messagesColocated[name],
         stableWrites[name],
@@ -74,11 +74,11 @@ describe.each(protocols)('%s: a commit without faults', (name, system) => {
   test('at F = 0 equals two-phase commit, message by message and write by write', () => {
     for (let n = 1; n <= 10; n++) {
       const at = { N: n, F: 0 };
-      const { metrics } = faultless(system, { n, f: 0 }, { placement: placements.noColocation });
+      const { metrics } = runFaultFree(system, { n, f: 0 }, { placement: placements.noColocation });
       expect(metrics.messages.sent).toBe(evaluate(row('messagesNoColocation').twoPhaseCommit, at));
       expect(metrics.writes.forced).toBe(evaluate(row('stableWrites').twoPhaseCommit, at));
-      const together = faultless(system, { n, f: 0 }, { placement: placements.colocated });
-      expect(together.metrics.messages.sent).toBe(
+      const colocated = runFaultFree(system, { n, f: 0 }, { placement: placements.colocated });
+      expect(colocated.metrics.messages.sent).toBe(
         evaluate(row('messagesColocated').twoPhaseCommit, at),
       );
     }
@@ -100,7 +100,7 @@ describe('the sums by step', () => {
       const system = protocols.find(([name]) => name === protocol)?.[1] as AnySystem;
       const placement = placements[accounting as keyof typeof placements];
       for (const { n, f } of sizes.filter((size) => size.n > size.f)) {
-        const result = faultless(system, { n, f }, { placement });
+        const result = runFaultFree(system, { n, f }, { placement });
         const at = { N: n, F: f };
         for (const { step, messages } of steps)
           for (const type of typesOf(step))
@@ -112,7 +112,7 @@ describe('the sums by step', () => {
 
   test('without bundling 2b costs N (F + 1) messages instead of F + 1', () => {
     for (const { n, f } of sizes) {
-      const result = faultless(paxosCommit as AnySystem, { n, f }, { bundled: false });
+      const result = runFaultFree(paxosCommit as AnySystem, { n, f }, { bundled: false });
       expect(sent(result, 'PHASE_2B')).toBe(n * (f + 1));
     }
   });
@@ -133,14 +133,14 @@ describe.each(protocols)('%s: the delays', (name, system) => {
   test.each(timings)(`without co-location, d = $d ms, w = $w ms`, ({ d, w }) => {
     const delays = Number(row('delaysNoColocation')[name]);
     for (const f of [1, 2, 3]) {
-      const result = faultless(
+      const result = runFaultFree(
         system,
         { n: 5, f },
         { placement: placements.noColocation },
         { d, w },
       );
-      const [started = Number.NaN] = marked(result, 'voted', /^p1$/);
-      const times = marked(result, 'decided', /^p/);
+      const [started = Number.NaN] = markTimes(result, 'voted', /^p1$/);
+      const times = markTimes(result, 'decided', /^p/);
       expect(times.map((time) => time - started)).toEqual([delays * d + writes * w]);
     }
   });
@@ -148,16 +148,21 @@ describe.each(protocols)('%s: the delays', (name, system) => {
   test.each(timings)(`with co-location, d = $d ms, w = $w ms`, ({ d, w }) => {
     const delays = Number(row('delaysColocated')[name]);
     for (const f of [1, 2, 3]) {
-      const result = faultless(system, { n: 5, f }, { placement: placements.colocated }, { d, w });
-      const times = marked(result, 'decided', /^p/);
+      const result = runFaultFree(
+        system,
+        { n: 5, f },
+        { placement: placements.colocated },
+        { d, w },
+      );
+      const times = markTimes(result, 'decided', /^p/);
       expect(Math.max(...times)).toBe(delays * d + writes * w);
     }
   });
 
   test('at F = 0 the acceptor is the leader: as many delays as two-phase commit has', () => {
     const at = (placement: string) => {
-      const result = faultless(system, { n: 5, f: 0 }, { placement }, { d: 10, w: 0 });
-      return Math.max(...marked(result, 'decided', /^p/)) / 10;
+      const result = runFaultFree(system, { n: 5, f: 0 }, { placement }, { d: 10, w: 0 });
+      return Math.max(...markTimes(result, 'decided', /^p/)) / 10;
     };
     expect(at(placements.noColocation)).toBe(Number(row('delaysNoColocation').twoPhaseCommit));
     expect(at(placements.colocated)).toBe(Number(row('delaysColocated').twoPhaseCommit));

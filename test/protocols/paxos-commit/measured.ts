@@ -14,18 +14,24 @@ export interface Settings {
 const runs = new Map<string, Run>();
 
 /** Cached, because several tests use the same run. */
-export function faultless(
+export function runFaultFree(
   system: AnySystem,
   { n, f }: Size,
   parameters: Readonly<Record<string, unknown>>,
   { d, w }: Settings = { d: 10, w: 5 },
 ): Run {
-  const sized = { participants: n, acceptorFailures: f, votes: 'yes', leaders: 1, ...parameters };
-  const key = JSON.stringify([system.name, sized, d, w]);
-  const known = runs.get(key);
-  if (known !== undefined) return known;
+  const allParameters = {
+    participants: n,
+    acceptorFailures: f,
+    votes: 'yes',
+    leaders: 1,
+    ...parameters,
+  };
+  const key = JSON.stringify([system.name, allParameters, d, w]);
+  const cached = runs.get(key);
+  if (cached !== undefined) return cached;
   const settings = { latency: constant(d), forceLatency: constant(w), think: constant(0) };
-  const result = run(system, { seed: 1, parameters: sized, ...settings, trace: true });
+  const result = run(system, { seed: 1, parameters: allParameters, ...settings, trace: true });
   runs.set(key, result);
   return result;
 }
@@ -36,10 +42,11 @@ export function sent({ metrics }: Run, type: string): number {
 }
 
 /** The distinct times, in ms, at which processes of that name emitted the named mark. */
-export function marked({ trace }: Run, name: string, of: RegExp): readonly number[] {
+export function markTimes({ trace }: Run, name: string, namePattern: RegExp): readonly number[] {
   const times = trace.flatMap(({ atUs = 0, effects }) =>
     effects.some(
-      (effect) => effect.type === 'mark' && effect.name === name && of.test(effect.process),
+      (effect) =>
+        effect.type === 'mark' && effect.name === name && namePattern.test(effect.process),
     )
       ? [atUs / 1000]
       : [],

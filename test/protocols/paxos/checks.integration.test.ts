@@ -60,7 +60,7 @@ describe('liveness under a fair schedule', () => {
   );
 
   /** Whatever bound is put on ballots, two proposers may use them all up before a value is chosen. */
-  const beforeTheLast = variant(paxosOverSet, 'before-the-last', {
+  const beforeLastBallot = variant(paxosOverSet, 'before-the-last', {
     properties: [
       leadsTo(
         'chosen before the last ballot',
@@ -74,10 +74,10 @@ describe('liveness under a fair schedule', () => {
   });
 
   test('two proposers may pre-empt each other until no ballot is left; one does not', () => {
-    const ask = (proposers: number) =>
-      check(beforeTheLast as AnySystem, { parameters: { proposers }, scope: { crashes: 0 } })
+    const checkWith = (proposers: number) =>
+      check(beforeLastBallot as AnySystem, { parameters: { proposers }, scope: { crashes: 0 } })
         .verdict;
-    expect([ask(1), ask(2)]).toEqual(['holds', 'violated']);
+    expect([checkWith(1), checkWith(2)]).toEqual(['holds', 'violated']);
   });
 });
 

@@ -10,10 +10,10 @@ import { paxos } from '../../../src/protocols/index.ts';
 import { evaluate } from '../../calibration/formula.ts';
 import oracle from '../../calibration/paxos-costs.json' with { type: 'json' };
 
-type Given = NonNullable<Parameters<typeof run<typeof paxos>>[1]['parameters']>;
+type PaxosParameters = NonNullable<Parameters<typeof run<typeof paxos>>[1]['parameters']>;
 
-function faultless(parameters: Given, d = 10, w = 5): Run {
-  const settings = { latency: constant(d), forceLatency: constant(w), think: constant(0) };
+function runFaultFree(parameters: PaxosParameters, d = 10, writeMs = 5): Run {
+  const settings = { latency: constant(d), forceLatency: constant(writeMs), think: constant(0) };
   const scenario = 'fault-free' as const;
   const all = { proposers: 1, learners: 0, ...parameters };
   const result = run(paxos, { seed: 1, scenario, parameters: all, ...settings, trace: true });
@@ -22,9 +22,9 @@ function faultless(parameters: Given, d = 10, w = 5): Run {
 }
 
 /** Message delays until each process has decided, forced writes taking no time. */
-function delaysOf(parameters: Given): Readonly<Record<string, number>> {
+function delaysOf(parameters: PaxosParameters): Readonly<Record<string, number>> {
   const delays: Record<string, number> = {};
-  for (const { atUs = 0, effects } of faultless(parameters, 10, 0).trace)
+  for (const { atUs = 0, effects } of runFaultFree(parameters, 10, 0).trace)
     for (const effect of effects)
       if (effect.type === 'mark' && effect.name === 'decided')
         delays[effect.process] = atUs / 10_000;
@@ -45,7 +45,7 @@ describe('single decree, separate proposer which is the learner', () => {
   test.each(sizes)(
     `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forces`,
     (n) => {
-      const { metrics } = faultless({ acceptors: n });
+      const { metrics } = runFaultFree({ acceptors: n });
       const variables = variablesOf(n);
       expect(metrics.messages.sent).toBe(evaluate(formulas.messages ?? '', variables));
       for (const step of formulas.messageSteps ?? [])
@@ -62,7 +62,7 @@ describe('single decree, separate proposer which is the learner', () => {
   test.each(sizes.filter((n) => n % 2 === 1))(
     `thrifty, n = %i: ${formulas.thriftyMessages}`,
     (n) => {
-      const { metrics } = faultless({ acceptors: n, thrifty: true });
+      const { metrics } = runFaultFree({ acceptors: n, thrifty: true });
       const variables = variablesOf(n);
       expect(metrics.messages.sent).toBe(evaluate(formulas.thriftyMessages ?? '', variables));
       expect(metrics.writes.forced).toBe(evaluate(formulas.thriftyForcedWrites ?? '', variables));
@@ -71,7 +71,9 @@ describe('single decree, separate proposer which is the learner', () => {
 
   test('each additional learner receives every vote', () => {
     for (const learners of [1, 2, 3])
-      expect(faultless({ acceptors: 5, learners }).metrics.messages.sent).toBe(20 + 5 * learners);
+      expect(runFaultFree({ acceptors: 5, learners }).metrics.messages.sent).toBe(
+        20 + 5 * learners,
+      );
   });
 });
 
@@ -81,7 +83,7 @@ describe('single decree, the proposer is one of the acceptors', () => {
     `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forces`,
     (n) => {
       const parameters = { acceptors: n, placement: 'together' } as const;
-      const { metrics } = faultless(parameters);
+      const { metrics } = runFaultFree(parameters);
       expect(metrics.messages.sent).toBe(evaluate(formulas.messages ?? '', variablesOf(n)));
       expect(metrics.writes.forced).toBe(evaluate(formulas.forcedWrites ?? '', variablesOf(n)));
       // A single acceptor needs no messages.
@@ -91,7 +93,7 @@ describe('single decree, the proposer is one of the acceptors', () => {
   );
 
   test.each(sizes.filter((n) => n % 2 === 1))('thrifty, n = %i', (n) => {
-    const { metrics } = faultless({ acceptors: n, placement: 'together', thrifty: true });
+    const { metrics } = runFaultFree({ acceptors: n, placement: 'together', thrifty: true });
     const forced = evaluate(formulas.thriftyForcedWrites ?? '', variablesOf(n));
     expect(metrics.writes.forced).toBe(forced);
   });
@@ -103,7 +105,7 @@ describe('single decree, every acceptor learns from broadcast 2b', () => {
     `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forces`,
     (n) => {
       const parameters = { acceptors: n, learners: n, placement: 'together' } as const;
-      const { metrics } = faultless(parameters);
+      const { metrics } = runFaultFree(parameters);
       expect(metrics.messages.sent).toBe(evaluate(formulas.messages ?? '', variablesOf(n)));
       expect(metrics.writes.forced).toBe(evaluate(formulas.forcedWrites ?? '', variablesOf(n)));
     },
@@ -135,7 +137,7 @@ describe('flexible quorums', () => {
     [7, 3, 5],
   ])(`n = %i, q1 = %i, q2 = %i: phase 2 forces ${forcedWrites}`, (acceptors, q1, q2) => {
     const quorums = { acceptors, phase1Quorum: q1, phase2Quorum: q2, thrifty: true };
-    const { metrics } = faultless(quorums);
+    const { metrics } = runFaultFree(quorums);
     expect(metrics.messages.sent).toBe(2 * q1 + 2 * q2);
     expect(metrics.writes.forced).toBe(q1 + evaluate(forcedWrites ?? '', { q2 }));
   });
@@ -144,8 +146,8 @@ describe('flexible quorums', () => {
 test('equals the published rows', () => {
   for (const row of oracle.rows) {
     const { n } = row;
-    const sent = (parameters: Given): number =>
-      faultless({ acceptors: n, ...parameters }).metrics.messages.sent;
+    const sent = (parameters: PaxosParameters): number =>
+      runFaultFree({ acceptors: n, ...parameters }).metrics.messages.sent;
     expect([
       sent({}),
       sent({ thrifty: true }),

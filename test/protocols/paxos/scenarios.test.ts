@@ -10,24 +10,39 @@ const decidedIn = ({ end }: Run): readonly string[] => {
 };
 
 describe('the chosen value and the outcome of each scenario', () => {
-  const waits = (reason: RegExp, ...values: string[]) => ({ outcome: 'blocked', reason, values });
-  const learns = (...values: string[]) => ({ outcome: 'recovered', reason: undefined, values });
-  const expected: Readonly<Record<string, ReturnType<typeof waits | typeof learns>>> = {
-    'fault-free': learns('"v1"'),
-    'acceptor-crash': learns('"v1"'),
-    'acceptor-restart': learns('"v1"'),
-    'acceptor-restart-voted': learns('"v1"'),
-    'majority-crash': waits(/^p1 reaches 1 of 3 acceptors, and phase 2 needs 2; l1 reaches nobody/),
-    'majority-crash-and-return': learns('"v1"'),
-    'proposer-crash-partial-2a': learns('"v1"'),
-    'proposer-crash-and-return': learns('"v1"'),
-    'proposer-crash-chosen': learns('"v1"'),
-    'proposers-crash': waits(/^l1 reaches nobody who knows a value$/),
-    'learner-crash': learns('"v1"'),
-    'false-suspicion': learns('"v2"'),
-    partition: learns('"v2"'),
-    'partition-unhealed': waits(/^p1 reaches 1 of 3 acceptors, and phase \d needs 2$/, '"v2"'),
-    'flexible-quorums': learns('"v1"'),
+  const blockedOutcome = (reason: RegExp, ...values: string[]) => ({
+    outcome: 'blocked',
+    reason,
+    values,
+  });
+  const recoveredOutcome = (...values: string[]) => ({
+    outcome: 'recovered',
+    reason: undefined,
+    values,
+  });
+  const expected: Readonly<
+    Record<string, ReturnType<typeof blockedOutcome | typeof recoveredOutcome>>
+  > = {
+    'fault-free': recoveredOutcome('"v1"'),
+    'acceptor-crash': recoveredOutcome('"v1"'),
+    'acceptor-restart': recoveredOutcome('"v1"'),
+    'acceptor-restart-voted': recoveredOutcome('"v1"'),
+    'majority-crash': blockedOutcome(
+      /^p1 reaches 1 of 3 acceptors, and phase 2 needs 2; l1 reaches nobody/,
+    ),
+    'majority-crash-and-return': recoveredOutcome('"v1"'),
+    'proposer-crash-partial-2a': recoveredOutcome('"v1"'),
+    'proposer-crash-and-return': recoveredOutcome('"v1"'),
+    'proposer-crash-chosen': recoveredOutcome('"v1"'),
+    'proposers-crash': blockedOutcome(/^l1 reaches nobody who knows a value$/),
+    'learner-crash': recoveredOutcome('"v1"'),
+    'false-suspicion': recoveredOutcome('"v2"'),
+    partition: recoveredOutcome('"v2"'),
+    'partition-unhealed': blockedOutcome(
+      /^p1 reaches 1 of 3 acceptors, and phase \d needs 2$/,
+      '"v2"',
+    ),
+    'flexible-quorums': recoveredOutcome('"v1"'),
   };
   test.each(Object.entries(expected))('%s', (scenario, { outcome, reason, values }) => {
     for (let seed = 1; seed <= 5; seed++) {
@@ -66,48 +81,51 @@ describe('the reference duel', () => {
         if (effect.type !== 'send') return [];
         const { from, to, message } = effect.envelope;
         const { type, ballot } = message as { readonly type: string; readonly ballot: number };
-        const by = from.split('/')[0];
+        const sender = from.split('/')[0];
         if (type === '1a' || type === '2a')
-          return to === 'a1' ? [`${by} sends ${type}(${ballot})`] : [];
-        if (type === '1b') return [`${by} promises ${ballot}`];
+          return to === 'a1' ? [`${sender} sends ${type}(${ballot})`] : [];
+        if (type === '1b') return [`${sender} promises ${ballot}`];
         if (type !== 'NACK') return [];
         const rejected = decision.type === 'deliver' ? decision.message.type : '';
-        return [`${by} refuses ${rejected}(${ballot})`];
+        return [`${sender} refuses ${rejected}(${ballot})`];
       }),
     );
   }
 
-  const everyone = (did: string): readonly string[] => ['a1', 'a2', 'a3'].map((a) => `${a} ${did}`);
+  const allAcceptors = (action: string): readonly string[] =>
+    ['a1', 'a2', 'a3'].map((a) => `${a} ${action}`);
 
   test('follows its script of six repeating steps', () => {
     expect(oracle.duellingProposers.script).toHaveLength(6);
     const result = run(paxos, { seed: 1, scenario: 'duel', trace: true });
     const script = [
       'p1 sends 1a(1)',
-      ...everyone('promises 1'),
+      ...allAcceptors('promises 1'),
       'p2 sends 1a(2)',
       'p1 sends 2a(1)',
-      ...everyone('promises 2'),
-      ...everyone('refuses 2a(1)'),
+      ...allAcceptors('promises 2'),
+      ...allAcceptors('refuses 2a(1)'),
       'p1 sends 1a(3)',
       'p2 sends 2a(2)',
-      ...everyone('promises 3'),
-      ...everyone('refuses 2a(2)'),
+      ...allAcceptors('promises 3'),
+      ...allAcceptors('refuses 2a(2)'),
       'p2 sends 1a(4)',
     ];
-    const happened = text(result);
-    const inOrder = (lines: readonly string[]): number[] =>
-      lines.map((line) => happened.indexOf(line));
+    const events = text(result);
+    const positionsOf = (lines: readonly string[]): number[] =>
+      lines.map((line) => events.indexOf(line));
     // Every step of the script occurs, in the script's order for each proposer and each acceptor.
     for (const actor of ['p1', 'p2', 'a1', 'a2', 'a3']) {
-      const own = inOrder(script.filter((line) => line.startsWith(actor)));
-      expect(own.includes(-1), actor).toBe(false);
-      expect(own).toEqual(own.toSorted((a, b) => a - b));
+      const actorPositions = positionsOf(script.filter((line) => line.startsWith(actor)));
+      expect(actorPositions.includes(-1), actor).toBe(false);
+      expect(actorPositions).toEqual(actorPositions.toSorted((a, b) => a - b));
     }
-    const [second, phase2] = inOrder(['p2 sends 1a(2)', 'p1 sends 2a(1)']);
-    const promised = inOrder(everyone('promises 2'));
-    const rejected = inOrder(everyone('refuses 2a(1)'));
-    expect(second).toBeGreaterThan(Math.max(...inOrder(everyone('promises 1').slice(0, 1))));
+    const [second, phase2] = positionsOf(['p2 sends 1a(2)', 'p1 sends 2a(1)']);
+    const promised = positionsOf(allAcceptors('promises 2'));
+    const rejected = positionsOf(allAcceptors('refuses 2a(1)'));
+    expect(second).toBeGreaterThan(
+      Math.max(...positionsOf(allAcceptors('promises 1').slice(0, 1))),
+    );
     expect(Math.max(...promised)).toBeLessThan(Math.min(...rejected));
     expect(phase2).toBeLessThan(Math.min(...rejected));
   });

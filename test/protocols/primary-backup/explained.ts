@@ -14,10 +14,11 @@ export function expectExplained(profiles: number): ReadonlyMap<string, number> {
   const count = (subject: string) => observed.set(subject, (observed.get(subject) ?? 0) + 1);
   for (let seed = 1; seed <= profiles; seed++) {
     const profile = swarm(system, seed, { parameters });
-    const within = (horizonMs: number) => run(system, { seed, parameters, ...profile, horizonMs });
-    const inTime = within(profile.horizonMs);
+    const runUntil = (horizonMs: number) =>
+      run(system, { seed, parameters, ...profile, horizonMs });
+    const firstRun = runUntil(profile.horizonMs);
     // Extend the horizon if a fault came too late for the run to settle.
-    const result = inTime.outcome === 'unknown' ? within(profile.horizonMs + 10_000) : inTime;
+    const result = firstRun.outcome === 'unknown' ? runUntil(profile.horizonMs + 10_000) : firstRun;
     expect(result.verdict, `seed ${seed}`).toBe('holds');
     expect(['recovered', 'blocked'], `seed ${seed}`).toContain(result.outcome);
     count(result.outcome);

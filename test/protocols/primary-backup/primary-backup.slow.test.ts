@@ -12,18 +12,25 @@ const system = primaryBackup as AnySystem;
 
 describe('costs', () => {
   const sent = (parameters: Readonly<Record<string, number | boolean>>) => {
-    const quiet = { pingMs: 600_000, checkMs: 600_000, clients: 1, ...parameters };
+    const withoutPings = { pingMs: 600_000, checkMs: 600_000, clients: 1, ...parameters };
     const latency = constant(10);
-    const { metrics } = run(system, { seed: 1, parameters: quiet, latency, horizonMs: 1000 });
+    const { metrics } = run(system, {
+      seed: 1,
+      parameters: withoutPings,
+      latency,
+      horizonMs: 1000,
+    });
     return metrics;
   };
-  const more = (parameters: Readonly<Record<string, number | boolean>>) =>
+  const extraMessages = (parameters: Readonly<Record<string, number | boolean>>) =>
     sent({ ...parameters, operations: 5 }).messages.sent -
     sent({ ...parameters, operations: 4 }).messages.sent;
 
   // From the protocol: request, forward, acknowledgement and response; without a backup, only request and response.
   test('a request takes four messages with a backup, and two without', () => {
-    expect([more({ paired: true, servers: 2 }), more({ servers: 1 })]).toEqual([4, 2]);
+    expect([extraMessages({ paired: true, servers: 2 }), extraMessages({ servers: 1 })]).toEqual([
+      4, 2,
+    ]);
   });
 
   // DSLabs lab 2 (test 5): at most two messages per node per ping interval.

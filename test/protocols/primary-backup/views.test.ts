@@ -17,7 +17,7 @@ const is = (primary: string | null, backup: string | null, number: number): Step
   is: [primary, backup, number],
 });
 /** Two liveness checks, each after the servers have pinged. A server that does not ping is declared dead. */
-const fully = (view: number, ...servers: readonly string[]): readonly Step[] => [
+const fullTimeout = (view: number, ...servers: readonly string[]): readonly Step[] => [
   ...servers.map((server) => ping(server, view)),
   'check',
   ...servers.map((server) => ping(server, view)),
@@ -51,14 +51,14 @@ const cases: readonly (readonly [string, readonly Step[]])[] = [
     'the old primary becomes backup',
     [
       ...pair,
-      ...fully(2, 's2'),
+      ...fullTimeout(2, 's2'),
       is('s2', null, 3),
       ping('s2', 3),
       ping('s1', 2),
       is('s2', 's1', 4),
     ],
   ],
-  ['an idle server becomes backup', [...pair, ...fully(2, 's2', 's3'), is('s2', 's3', 3)]],
+  ['an idle server becomes backup', [...pair, ...fullTimeout(2, 's2', 's3'), is('s2', 's3', 3)]],
   [
     'no view follows before the primary has acknowledged',
     [
@@ -68,19 +68,25 @@ const cases: readonly (readonly [string, readonly Step[]])[] = [
       ping('s1', 1),
       is('s1', 's2', 2),
       ping('s2', 1),
-      ...fully(2, 's2'),
+      ...fullTimeout(2, 's2'),
       is('s1', 's2', 2),
     ],
   ],
-  ['a dead backup is removed', [...pair, ...fully(2, 's1'), is('s1', null, 3)]],
+  ['a dead backup is removed', [...pair, ...fullTimeout(2, 's1'), is('s1', null, 3)]],
   [
     'a server without the state is not made primary',
-    [...pair, ...fully(2, 's2', 's3'), is('s2', 's3', 3), ...fully(3, 's3'), is('s2', 's3', 3)],
+    [
+      ...pair,
+      ...fullTimeout(2, 's2', 's3'),
+      is('s2', 's3', 3),
+      ...fullTimeout(3, 's3'),
+      is('s2', 's3', 3),
+    ],
   ],
 ];
 
 /** Incarnation numbers are our addition; MIT 6.824 recognises a restarted server by its Ping(0). */
-const own: readonly (readonly [string, readonly Step[]])[] = [
+const incarnationCases: readonly (readonly [string, readonly Step[]])[] = [
   [
     'a primary that comes back is dead',
     [...pair, ping('s2', 2), ping('s1', 0, 2), is('s2', 's1', 3)],
@@ -121,5 +127,5 @@ describe('the views of DSLabs lab 2', () => {
 });
 
 describe('incarnations', () => {
-  test.each(own)('%s', (_, steps) => play(steps));
+  test.each(incarnationCases)('%s', (_, steps) => play(steps));
 });

@@ -24,35 +24,35 @@ import {
 const quorum = quorumThreePhaseCommit as AnySystem;
 const enhanced = enhancedThreePhaseCommit as AnySystem;
 
-type Doubt = readonly [standing: string, attempt: number, epoch: number];
+type InDoubtState = readonly [standing: string, attempt: number, epoch: number];
 
 /** The durable state of three participants after failures; the coordinator has completed phase 1. */
-type Middle = Readonly<Record<'p1' | 'p2' | 'p3', Doubt | 'abort'>>;
+type DurableStates = Readonly<Record<'p1' | 'p2' | 'p3', InDoubtState | 'abort'>>;
 
 /** p1 was partitioned with the only PRE_COMMIT. p2 was elected and has pre-aborted; p3 has only reported its state. */
-const metAgain: Middle = {
+const reconnected: DurableStates = {
   p1: ['pre-committed', 1, 1],
   p2: ['pre-aborted', 3, 3],
   p3: ['waiting', 0, 3],
 };
 
 /** Later: p3 has pre-aborted too, p2 has aborted without notifying anyone, and p1 has received the state request. */
-const decided: Middle = {
+const decided: DurableStates = {
   p1: ['pre-committed', 1, 3],
   p2: 'abort',
   p3: ['pre-aborted', 3, 3],
 };
 
-function from(system: AnySystem, middle: Middle, change: Variation = {}): CheckResult {
+function from(system: AnySystem, middle: DurableStates, change: Variation = {}): CheckResult {
   const changed = variant(system, 'from-the-middle', {
     ...change,
     properties: [agreement, connectedQuorumDecides] as never,
     starts: (parameters) => {
       const nodes = system.nodes(parameters) as Record<string, { readonly input: object }>;
-      const recovered = Object.entries(middle).map(([site, stands]) => {
-        const [standing, attempt, epoch] = stands;
+      const recovered = Object.entries(middle).map(([site, siteState]) => {
+        const [standing, attempt, epoch] = siteState;
         const doubt = { found: 'doubt', standing, attempt, epoch };
-        const found = stands === 'abort' ? { found: 'abort' } : doubt;
+        const found = siteState === 'abort' ? { found: 'abort' } : doubt;
         return [site, { ...nodes[site]?.input, recovered: found }];
       });
       const coordinator = { ...nodes.coordinator?.input, recovered: 'pre-commit' };
@@ -73,12 +73,12 @@ const violated = ({ properties }: CheckResult): readonly string[] =>
 
 describe('when partitioned sites reconnect', () => {
   test('Skeen leaves a connected quorum blocked', () => {
-    const response = from(quorum, metAgain);
+    const response = from(quorum, reconnected);
     expect([violated(response), response.complete]).toEqual([['connected quorum decides'], true]);
   });
 
   test('E3PC decides, consistently with the earlier attempt', () => {
-    for (const middle of [metAgain, decided]) {
+    for (const middle of [reconnected, decided]) {
       const response = from(enhanced, middle);
       expect([response.verdict, response.complete]).toEqual(['holds', true]);
     }
@@ -99,7 +99,7 @@ describe('E3PC needs what it keeps on disk', () => {
   interface Context {
     readonly reports: Readonly<Record<string, { readonly standing: string }>>;
   }
-  interface Asked {
+  interface ParticipantContext {
     readonly epoch: number;
     readonly standing: string;
   }
@@ -114,7 +114,13 @@ describe('E3PC needs what it keeps on disk', () => {
   });
 
   test('a participant that does not log the attempt in which it changed phase', () => {
-    const forgetful = ({ context, event }: { context: Asked; event: { from: string } }) =>
+    const forgetful = ({
+      context,
+      event,
+    }: {
+      context: ParticipantContext;
+      event: { from: string };
+    }) =>
       send(event.from, {
         type: 'STATE',
         epoch: context.epoch,

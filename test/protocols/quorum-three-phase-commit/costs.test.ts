@@ -15,8 +15,8 @@ const systems = [
 ] as unknown as readonly AnySystem[];
 const [, quorums] = costs.forcedWrites;
 
-function faultless(system: AnySystem, participants: number, d = 10, w = 5): Run {
-  const settings = { latency: constant(d), forceLatency: constant(w), think: constant(0) };
+function runFaultFree(system: AnySystem, participants: number, d = 10, writeMs = 5): Run {
+  const settings = { latency: constant(d), forceLatency: constant(writeMs), think: constant(0) };
   const parameters = { participants, votes: 'yes' } as const;
   return run(system, { seed: 1, parameters, ...settings, trace: true });
 }
@@ -24,7 +24,7 @@ function faultless(system: AnySystem, participants: number, d = 10, w = 5): Run 
 describe.each(systems)('a commit of $name without faults', (system) => {
   for (let n = 1; n <= 10; n++)
     test(`costs ${costs.messages} messages and ${quorums?.total} forced writes: N = ${n}`, () => {
-      const { metrics, end } = faultless(system, n);
+      const { metrics, end } = runFaultFree(system, n);
       const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
       expect(Object.values(decided)).toEqual(Array(n + 1).fill('commit'));
       expect(metrics.messages.sent).toBe(evaluate(costs.messages, { N: n }));
@@ -37,25 +37,25 @@ describe.each(systems)('a commit of $name without faults', (system) => {
 
   test('equals the published rows', () => {
     for (const { n, messages, forcedWritesQuorum } of costs.rows) {
-      const { metrics } = faultless(system, n);
+      const { metrics } = runFaultFree(system, n);
       const measured = [metrics.messages.sent, metrics.writes.forced];
       expect(measured).toEqual([messages, forcedWritesQuorum]);
     }
   });
 
   const { coordinatorDecides, participantsDecide } = costs.delays;
-  for (const [d, w] of [
+  for (const [d, writeMs] of [
     [10, 5],
     [1, 0],
     [0, 3],
     [7, 1],
     [2.5, 0.25],
   ] as const)
-    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${d}, w = ${w}`, () => {
-      const result = faultless(system, 3, d, w);
+    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${d}, w = ${writeMs}`, () => {
+      const result = runFaultFree(system, 3, d, writeMs);
       // Four sequential forced writes: `prepared`, `pre-commit` twice, and `commit`. A participant decides after a
       // fifth.
-      expect(decidedAt(result, /coordinator/)).toEqual([coordinatorDecides * d + 4 * w]);
-      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * d + 5 * w]);
+      expect(decidedAt(result, /coordinator/)).toEqual([coordinatorDecides * d + 4 * writeMs]);
+      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * d + 5 * writeMs]);
     });
 });

@@ -5,10 +5,10 @@ import { quorumThreePhaseCommit } from '../../../src/protocols/index.ts';
 import matrix from '../../calibration/fault-matrix.json' with { type: 'json' };
 
 const system = quorumThreePhaseCommit as AnySystem;
-type Given = Readonly<Record<string, number | string>>;
+type ParameterValues = Readonly<Record<string, number | string>>;
 
 /** The quorums of a run, or the error message that rejects them. */
-function quorums(parameters: Given): readonly number[] | string {
+function quorums(parameters: ParameterValues): readonly number[] | string {
   try {
     const { end } = run(system, { seed: 1, parameters: { votes: 'yes', ...parameters } });
     const coordinator = end.all.find(({ address }) => address === 'coordinator');
@@ -21,7 +21,7 @@ function quorums(parameters: Given): readonly number[] | string {
 }
 
 describe('the quorums', () => {
-  const legal: readonly (readonly [Given, number, number])[] = [
+  const validCases: readonly (readonly [ParameterValues, number, number])[] = [
     [{ participants: 1 }, 1, 1],
     [{ participants: 2 }, 2, 1],
     [{ participants: 3 }, 2, 2],
@@ -31,11 +31,11 @@ describe('the quorums', () => {
     [{ participants: 4, commitQuorum: 3, abortQuorum: 3 }, 3, 3],
     [{ participants: 3, weights: '3,1,1' }, 3, 3],
   ];
-  test.each(legal)('of %j are %i to commit and %i to abort', (parameters, commit, abort) => {
+  test.each(validCases)('of %j are %i to commit and %i to abort', (parameters, commit, abort) => {
     expect(quorums(parameters)).toEqual([commit, abort]);
   });
 
-  const illegal: readonly (readonly [Given, RegExp])[] = [
+  const invalidCases: readonly (readonly [ParameterValues, RegExp])[] = [
     [
       { participants: 4, commitQuorum: 2, abortQuorum: 2 },
       /commitQuorum 2 and abortQuorum 2.*4.*5/,
@@ -53,7 +53,7 @@ describe('the quorums', () => {
     [{ participants: 2, weights: '1,x' }, /weights is "1,x"/],
     [{ participants: 2, weights: '0,0' }, /at least one above 0/],
   ];
-  test.each(illegal)('of %j give a one-line error', (parameters, sentence) => {
+  test.each(invalidCases)('of %j give a one-line error', (parameters, sentence) => {
     expect(quorums(parameters)).toMatch(sentence);
   });
 });
@@ -109,7 +109,7 @@ describe('the guards that enforce a promise', () => {
     parameters: { participants: 2, votes: 'yes', commitQuorum: 1, elections: 1 },
     scope: { crashes: 0 },
   };
-  const without = (...guards: readonly string[]): AnySystem =>
+  const withoutGuards = (...guards: readonly string[]): AnySystem =>
     variant(system, 'without', {
       provide: {
         participant: { guards: Object.fromEntries(guards.map((guard) => [guard, () => true])) },
@@ -117,7 +117,7 @@ describe('the guards that enforce a promise', () => {
     }) as AnySystem;
 
   test('either guard alone suffices; without both, AC1 is violated', () => {
-    expect(check(without('mayPreCommit', 'mayPreAbort'), requested).verdict).toBe('holds');
-    expect(check(without('isCurrent', 'mayPreCommit'), requested).verdict).toBe('violated');
+    expect(check(withoutGuards('mayPreCommit', 'mayPreAbort'), requested).verdict).toBe('holds');
+    expect(check(withoutGuards('isCurrent', 'mayPreCommit'), requested).verdict).toBe('violated');
   });
 });

@@ -16,10 +16,10 @@ const systems = [
 function swarmRun(
   system: AnySystem,
   seed: number,
-  own: Readonly<Record<string, string>> = {},
+  overrides: Readonly<Record<string, string>> = {},
 ): Run {
   const votes = seed % 3 === 0 ? 'yes' : 'any';
-  const parameters = { participants: 1 + (seed % 5), votes, ...own };
+  const parameters = { participants: 1 + (seed % 5), votes, ...overrides };
   return run(system, { seed, parameters, ...swarm(system, seed, { parameters }) });
 }
 
@@ -45,13 +45,13 @@ describe.each(systems)('in $name', (system) => {
     expect(swarmRun(system, 4857).outcome).toBe('recovered');
   });
 
-  const withoutQuestions = variant(system, 'does-not-ask', {
+  const withoutInquiries = variant(system, 'does-not-ask', {
     provide: { coordinator: { actions: { inquireOfAcknowledged: assign({}) } } },
   }) as AnySystem;
   test.each([5851, 15_843])(
     'swarm seed %i: an acknowledged participant must be retried',
     (seed) => {
-      expect(swarmRun(withoutQuestions, seed).outcome).toBe('stuck');
+      expect(swarmRun(withoutInquiries, seed).outcome).toBe('stuck');
       expect(swarmRun(system, seed).outcome).not.toBe('stuck');
     },
   );

@@ -2,9 +2,9 @@
 import type { CheckOptions } from '../../../src/index.ts';
 
 /** The default parameters of these checks. */
-const three = { servers: 3, commands: 0 };
+const threeServers = { servers: 3, commands: 0 };
 /** Every applied entry is compacted immediately. */
-const compacting = { ...three, snapshotEvery: 1, terms: 1 };
+const compacting = { ...threeServers, snapshotEvery: 1, terms: 1 };
 
 type CheckCase = readonly [what: string, options: CheckOptions];
 
@@ -13,16 +13,16 @@ export const raftChecks: readonly CheckCase[] = [
   ['3 servers, 2 leaders one after the other (the default)', {}],
   [
     '3 servers, all of whom stand, and a crash',
-    { parameters: { ...three, terms: 1, standing: '' }, scope: { crashes: 1 } },
+    { parameters: { ...threeServers, terms: 1, standing: '' }, scope: { crashes: 1 } },
   ],
   [
     '3 servers, 1 leader with heartbeats',
-    { parameters: { ...three, terms: 1, standing: '', heartbeatMs: 75 } },
+    { parameters: { ...threeServers, terms: 1, standing: '', heartbeatMs: 75 } },
   ],
   [
     '3 servers, logs that differ, a leader that brings its own, and a crash',
     {
-      parameters: { ...three, logs: '1 - 2', standing: '- - s3', terms: 3 },
+      parameters: { ...threeServers, logs: '1 - 2', standing: '- - s3', terms: 3 },
       scope: { crashes: 1 },
     },
   ],
@@ -30,7 +30,7 @@ export const raftChecks: readonly CheckCase[] = [
     '2 servers that ask before they stand and heed a leader',
     {
       parameters: {
-        ...three,
+        ...threeServers,
         servers: 2,
         terms: 1,
         standing: '',
@@ -41,11 +41,11 @@ export const raftChecks: readonly CheckCase[] = [
   ],
   [
     '2 servers, 2 terms, and a crash',
-    { parameters: { ...three, servers: 2, standing: '' }, scope: { crashes: 1 } },
+    { parameters: { ...threeServers, servers: 2, standing: '' }, scope: { crashes: 1 } },
   ],
   [
     '2 servers, 2 leaders with a command each',
-    { parameters: { ...three, servers: 2, standing: 's1 s2', commands: 1 } },
+    { parameters: { ...threeServers, servers: 2, standing: 's1 s2', commands: 1 } },
   ],
   [
     '3 servers that compact their logs, 1 leader with a command',
@@ -73,11 +73,22 @@ export const raftChecks: readonly CheckCase[] = [
 export const largeChecks: readonly CheckCase[] = [
   [
     '3 servers, two of whom ask before they stand and heed a leader',
-    { parameters: { ...three, terms: 1, standing: 's1,s2', preVote: true, checkQuorum: true } },
+    {
+      parameters: {
+        ...threeServers,
+        terms: 1,
+        standing: 's1,s2',
+        preVote: true,
+        checkQuorum: true,
+      },
+    },
   ],
   [
     '3 servers, 1 leader with a command, and a crash',
-    { parameters: { ...three, terms: 1, standing: 's1', commands: 1 }, scope: { crashes: 1 } },
+    {
+      parameters: { ...threeServers, terms: 1, standing: 's1', commands: 1 },
+      scope: { crashes: 1 },
+    },
   ],
   [
     '2 servers that compact, 2 leaders with a command each, and a crash',
@@ -98,13 +109,13 @@ export const largeChecks: readonly CheckCase[] = [
 
 /** These are too large for a complete search, which covers only their first few million states. */
 export const incompleteChecks: readonly CheckCase[] = [
-  ['3 servers, 2 terms for everybody', { parameters: { ...three, standing: '' } }],
+  ['3 servers, 2 terms for everybody', { parameters: { ...threeServers, standing: '' } }],
   [
     '3 servers, 2 leaders one after the other, and a crash',
-    { parameters: { ...three, standing: 's1 s2' }, scope: { crashes: 1 } },
+    { parameters: { ...threeServers, standing: 's1 s2' }, scope: { crashes: 1 } },
   ],
   [
     '3 servers, figure 8 in small',
-    { parameters: { ...three, logs: '1 - 2', standing: '- - s1 s3', terms: 4, batch: 1 } },
+    { parameters: { ...threeServers, logs: '1 - 2', standing: '- - s1 s3', terms: 4, batch: 1 } },
   ],
 ];

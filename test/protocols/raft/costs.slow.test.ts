@@ -8,7 +8,7 @@ import costs from '../../calibration/raft-costs.json' with { type: 'json' };
 const [commitOneEntry, cleanElection] = costs.items;
 
 /** s1 leads, heartbeats do not interfere, and the client sends its request once the cluster is idle. */
-function steady(servers: number, commands: number, d = 10, w = 5, clients = 1): Run {
+function runSteadyState(servers: number, commands: number, d = 10, writeMs = 5, clients = 1): Run {
   const parameters = {
     servers,
     clients,
@@ -22,7 +22,7 @@ function steady(servers: number, commands: number, d = 10, w = 5, clients = 1): 
     seed: 1,
     parameters,
     latency: constant(d),
-    forceLatency: constant(w),
+    forceLatency: constant(writeMs),
     think: constant(400),
     horizonMs: 1000,
     trace: true,
@@ -33,7 +33,7 @@ describe('an election without competition', () => {
   test.each([1, 2, 3, 4, 5, 7])(`costs ${cleanElection?.messages} messages: n = %d`, (n) => {
     let sent = 0;
     let forced = 0;
-    const { trace } = steady(n, 0);
+    const { trace } = runSteadyState(n, 0);
     for (const { effects } of trace) {
       for (const { type } of effects) {
         if (type === 'send') sent += 1;
@@ -48,13 +48,13 @@ describe('an election without competition', () => {
 
 describe('a command at a leader', () => {
   test.each([1, 2, 3, 4, 5, 7])(`costs ${commitOneEntry?.messages} messages: n = %d`, (n) => {
-    const [without, result] = [steady(n, 0), steady(n, 1)];
-    const askedAndAnswered = 2;
+    const [baseline, result] = [runSteadyState(n, 0), runSteadyState(n, 1)];
+    const clientMessages = 2;
     expect(result.metrics.operations.returned).toBe(1);
-    expect(result.metrics.messages.sent - without.metrics.messages.sent - askedAndAnswered).toBe(
+    expect(result.metrics.messages.sent - baseline.metrics.messages.sent - clientMessages).toBe(
       evaluate(commitOneEntry?.messages ?? '', { n }),
     );
-    expect(result.metrics.writes.forced - without.metrics.writes.forced).toBe(
+    expect(result.metrics.writes.forced - baseline.metrics.writes.forced).toBe(
       evaluate(`${commitOneEntry?.forcedWrites}`, { n }),
     );
   });
@@ -72,8 +72,8 @@ describe('a command at a leader', () => {
     // The leader's and the followers' forced writes overlap, so only one adds to the latency.
     [10, 5, 45],
     [10, 18, 58],
-  ])('is answered after 4 delays and one forced write: d = %d, w = %d', (d, w, ms) => {
-    expect(steady(3, 1, d, w).metrics.operations.latency.maxMs).toBe(ms);
+  ])('is answered after 4 delays and one forced write: d = %d, w = %d', (d, writeMs, ms) => {
+    expect(runSteadyState(3, 1, d, writeMs).metrics.operations.latency.maxMs).toBe(ms);
   });
 
   test(`over a wide-area network: ${costs.wanCommitLatency.formula}`, () => {
@@ -104,12 +104,15 @@ describe('a command at a leader', () => {
 describe('many commands at once', () => {
   test('commands that arrive while the disk is busy are written and sent as one batch', () => {
     const clients = 20;
-    const [without, result] = [steady(3, 0, 10, 5, clients), steady(3, 1, 10, 5, clients)];
+    const [baseline, result] = [
+      runSteadyState(3, 0, 10, 5, clients),
+      runSteadyState(3, 1, 10, 5, clients),
+    ];
     expect(result.metrics.operations.returned).toBe(clients);
-    const more = (run: Run) => run.metrics.messagesByType.AppendEntries?.sent ?? 0;
+    const appendEntriesSent = (run: Run) => run.metrics.messagesByType.AppendEntries?.sent ?? 0;
     // The first command is sent alone, and the other nineteen in one batch.
-    expect(more(result) - more(without)).toBe(2 * 2);
-    expect(result.metrics.writes.forced - without.metrics.writes.forced).toBe(2 * 3);
+    expect(appendEntriesSent(result) - appendEntriesSent(baseline)).toBe(2 * 2);
+    expect(result.metrics.writes.forced - baseline.metrics.writes.forced).toBe(2 * 3);
   });
 
   test('entries are pipelined before earlier ones are acknowledged', () => {

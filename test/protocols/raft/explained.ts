@@ -10,25 +10,28 @@ import { raft } from '../../../src/protocols/index.ts';
 export function expectExplained(
   servers: number,
   seeds: number,
-  more: { readonly snapshotEvery?: number } = {},
+  overrides: { readonly snapshotEvery?: number } = {},
 ): ReadonlyMap<string, number> {
   const observed = new Map<string, number>();
   for (let seed = 1; seed <= seeds; seed++) {
-    const parameters = { servers, clients: 1 + (seed % 2), ...more };
+    const parameters = { servers, clients: 1 + (seed % 2), ...overrides };
     const profile = swarm(raft, seed, { parameters });
     // Three seconds after the last fault are enough, since elections and responses take a few timeouts.
     const horizonMs = Math.min(profile.horizonMs, 4000);
     const requested = (untilMs: number, faults = profile.faults): Run =>
       run(raft, { seed, parameters, ...profile, faults, horizonMs: untilMs });
-    const inTime = requested(horizonMs);
+    const firstRun = requested(horizonMs);
     // Give more time to a run that is merely slow, because of a slow disk or many elections.
-    const late = ['stuck', 'unknown'].includes(inTime.outcome)
+    const finalRun = ['stuck', 'unknown'].includes(firstRun.outcome)
       ? requested(horizonMs + 60_000)
-      : inTime;
+      : firstRun;
     // A disk that stays slower than election timeouts breaks the timing requirement (5.6): terms outrun votes.
-    const quick = profile.faults.filter(({ fault }) => fault !== 'slow-disk');
-    const isSafe = late.properties.every(({ verdict }) => verdict === 'holds');
-    const result = late.outcome === 'stuck' && isSafe ? requested(horizonMs + 60_000, quick) : late;
+    const withoutSlowDisks = profile.faults.filter(({ fault }) => fault !== 'slow-disk');
+    const isSafe = finalRun.properties.every(({ verdict }) => verdict === 'holds');
+    const result =
+      finalRun.outcome === 'stuck' && isSafe
+        ? requested(horizonMs + 60_000, withoutSlowDisks)
+        : finalRun;
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     observed.set(result.outcome, (observed.get(result.outcome) ?? 0) + 1);
     if ((result.metrics.marks.installed ?? 0) > 0)

@@ -4,7 +4,7 @@ import { type AnySystem, check, type RunFile, replay, run, variant } from '../..
 import { raft, raftOverSet } from '../../../src/protocols/index.ts';
 import { commitAnyTerm } from '../../bugs/raft-bugs.ts';
 
-const broken = (system: unknown): AnySystem =>
+const withBug = (system: unknown): AnySystem =>
   variant(system as AnySystem, commitAnyTerm.name, commitAnyTerm.variation) as AnySystem;
 
 test('5 servers: the entry of term 2 is on three disks and is overwritten by that of term 3', () => {
@@ -32,20 +32,20 @@ test('5 servers: the entry of term 2 is on three disks and is overwritten by tha
 });
 
 test('a leader that counts replicas of earlier terms commits it', () => {
-  const { properties } = run(broken(raft), { seed: 1, scenario: 'figure-8' });
+  const { properties } = run(withBug(raft), { seed: 1, scenario: 'figure-8' });
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
   expect(violated.map(({ name }) => name)).toEqual(['leader completeness']);
 });
 
 test('3 servers are enough to find it, and the rule is why it is not found otherwise', () => {
   const { parameters, scope } = commitAnyTerm;
-  const found = check(broken(raftOverSet), { parameters, scope });
+  const found = check(withBug(raftOverSet), { parameters, scope });
   const violated = found.properties.find(({ verdict }) => verdict === 'violated');
   expect(violated?.name).toBe('leader completeness');
   const { counterexample } = violated as { readonly counterexample: RunFile };
-  expect(replay(broken(raftOverSet), counterexample).violated).toEqual(['leader completeness']);
+  expect(replay(withBug(raftOverSet), counterexample).violated).toEqual(['leader completeness']);
   // Search twice as many states as the bug needed; the deep suite searches millions.
   const maxStates = 2 * found.distinct;
-  const sound = check(raftOverSet as AnySystem, { parameters, scope, maxStates });
-  expect(sound.verdict).toBe('unknown');
+  const correctResult = check(raftOverSet as AnySystem, { parameters, scope, maxStates });
+  expect(correctResult.verdict).toBe('unknown');
 });

@@ -34,8 +34,8 @@ describe('every scenario', () => {
 
 describe.each(leaseBugs)('$name: $mutation', ({ name, variation, run: requested }) => {
   test('a client reads a stale value without the rule, and not with it', () => {
-    const wrong = run(variant(leases, name, variation), { seed: 1, ...requested });
-    expect(violatedIn(wrong)).toEqual(['linearizable']);
+    const buggyRun = run(variant(leases, name, variation), { seed: 1, ...requested });
+    expect(violatedIn(buggyRun)).toEqual(['linearizable']);
     const right = run(leases, { seed: 1, ...requested });
     expect([right.verdict, right.outcome]).toEqual(['holds', 'recovered']);
     expect(right.properties.find(({ kind }) => kind === 'linearizable')?.exercised).toBe(true);
@@ -45,7 +45,7 @@ describe.each(leaseBugs)('$name: $mutation', ({ name, variation, run: requested 
 /** Random times for partitioning the leader with the slow clock, and for a write on the other side. */
 function cutAtRandom(system: AnySystem, seed: number): Run {
   const { faults, operations, parameters } = leaseScenarios['slow-leader'];
-  const drawn = (step: number, from: number, to: number): number =>
+  const randomBetween = (step: number, from: number, to: number): number =>
     Math.round(from + ((seed * step) % 1) * (to - from));
   return run(system, {
     seed,
@@ -56,13 +56,13 @@ function cutAtRandom(system: AnySystem, seed: number): Run {
       {
         fault: 'partition',
         groups: [['s1', 'c1']],
-        atMs: drawn(Math.SQRT2, 250, 320),
+        atMs: randomBetween(Math.SQRT2, 250, 320),
         forMs: 400,
       },
     ],
     operations: (operations ?? []).map((operation) =>
       operation.process === 'c2'
-        ? { ...operation, afterMs: drawn(Math.sqrt(3), 240, 340) }
+        ? { ...operation, afterMs: randomBetween(Math.sqrt(3), 240, 340) }
         : operation,
     ),
   });
@@ -70,9 +70,9 @@ function cutAtRandom(system: AnySystem, seed: number): Run {
 
 test('a lease that ignores drift is caught within 30 random partitions, and the correct one passes', () => {
   const [bug] = leaseBugs;
-  const wrong = variant(leases, 'ignores-drift', bug?.variation ?? {});
+  const buggyRun = variant(leases, 'ignores-drift', bug?.variation ?? {});
   const seeds = Array.from({ length: 30 }, (_, index) => index + 1);
-  expect(seeds.some((seed) => violatedIn(cutAtRandom(wrong, seed)).length > 0)).toBe(true);
+  expect(seeds.some((seed) => violatedIn(cutAtRandom(buggyRun, seed)).length > 0)).toBe(true);
   for (const seed of seeds) expect(cutAtRandom(leases, seed).verdict, `seed ${seed}`).toBe('holds');
 });
 
@@ -90,12 +90,14 @@ function follower(parameters: object = {}) {
   const process = nodes.find(({ id }) => id === 's1')?.processes[0]?.process as Process;
   const stepper = createStepper(process, 's1');
   let { state } = stepper.start(process.input);
-  const gets = (event: object): readonly { readonly type: string; readonly message?: object }[] => {
+  const receive = (
+    event: object,
+  ): readonly { readonly type: string; readonly message?: object }[] => {
     const step = stepper.step(state, event as never);
     state = step.state;
     return step.effects as never;
   };
-  gets({
+  receive({
     type: 'AppendEntries',
     from: 's2',
     term: 1,
@@ -106,7 +108,7 @@ function follower(parameters: object = {}) {
     sentAt: 90,
     now: 100,
   });
-  return { gets, context: () => state.snapshot.context as ServerContext };
+  return { gets: receive, context: () => state.snapshot.context as ServerContext };
 }
 const requestVote = {
   type: 'RequestVote',
@@ -148,8 +150,8 @@ describe('the assumptions behind a lease', () => {
 
   test('the lease starts when the heartbeat was sent that completed a majority', () => {
     const leader = { self: 's1', servers: ['s1', 's2', 's3', 's4', 's5'], log: [] };
-    const renewal = (renewed: Readonly<Record<string, number>>, over: object = {}) =>
-      renewedAt({ ...leader, renewed, ...over } as never);
+    const renewal = (renewed: Readonly<Record<string, number>>, overrides: object = {}) =>
+      renewedAt({ ...leader, renewed, ...overrides } as never);
     expect(renewal({ s2: 40, s3: 10, s4: 30 })).toBe(30);
     expect(renewal({ s2: 40 })).toBeUndefined();
     expect(renewal({}, { servers: ['s1'] })).toBe(Number.POSITIVE_INFINITY);
@@ -172,9 +174,9 @@ describe('the assumptions behind a lease', () => {
 test('a read within a lease costs no message between servers and 2 delays, by ReadIndex 2(n - 1) and 4', () => {
   const readIndex = costs.items.find(({ id }) => id === 'readIndex');
   const rows = [3, 5, 7].flatMap((n) =>
-    (['ReadIndex', 'lease'] as const).map((how) => {
+    (['ReadIndex', 'lease'] as const).map((readMode) => {
       const requested = (reads: number): Run =>
-        run(how === 'lease' ? leases : (kvRaft as AnySystem), {
+        run(readMode === 'lease' ? leases : (kvRaft as AnySystem), {
           seed: 1,
           scenario: 'fault-free',
           parameters: {
@@ -194,15 +196,15 @@ test('a read within a lease costs no message between servers and 2 delays, by Re
           forceLatency: constant(5),
           horizonMs: 600,
         });
-      const [without, one] = [requested(0), requested(1)];
-      const messages = one.metrics.messages.sent - without.metrics.messages.sent - 2;
-      const forced = one.metrics.writes.forced - without.metrics.writes.forced;
+      const [baseline, one] = [requested(0), requested(1)];
+      const messages = one.metrics.messages.sent - baseline.metrics.messages.sent - 2;
+      const forced = one.metrics.writes.forced - baseline.metrics.writes.forced;
       const { maxMs } = one.metrics.operations.latency;
       // A lease read takes 2 message delays, and a ReadIndex read takes 4.
       expect([messages, forced, maxMs]).toEqual(
-        how === 'lease' ? [0, 0, 20] : [evaluate(readIndex?.messages ?? '', { n }), 0, 40],
+        readMode === 'lease' ? [0, 0, 20] : [evaluate(readIndex?.messages ?? '', { n }), 0, 40],
       );
-      return [n, how, messages, forced, `${(maxMs ?? 0) / 10} (${maxMs} ms)`];
+      return [n, readMode, messages, forced, `${(maxMs ?? 0) / 10} (${maxMs} ms)`];
     }),
   );
   const head = ['servers', 'read by', 'messages between servers', 'forced writes', 'delays'];

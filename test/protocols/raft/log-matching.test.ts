@@ -22,10 +22,11 @@ test('logs match exactly when an entry of the same index and term has the same e
         }));
         const match = logs.every((log) =>
           logs.every((other) =>
-            log.every((number, place) => {
-              const isSameTerm = number >> 1 === (other[place] ?? -2) >> 1;
+            log.every((number, position) => {
+              const isSameTerm = number >> 1 === (other[position] ?? -2) >> 1;
               return (
-                !isSameTerm || log.slice(0, place + 1).join() === other.slice(0, place + 1).join()
+                !isSameTerm ||
+                log.slice(0, position + 1).join() === other.slice(0, position + 1).join()
               );
             }),
           ),

@@ -32,7 +32,7 @@ function changed(log: Log, kind: string, offset: number, entry: Entry): Log {
 
 test('the applied entries that a long log lacks are found after any change', () => {
   fc.assert(
-    fc.property(steps, (given) => {
+    fc.property(steps, (generated) => {
       let log = longLog();
       let observed = observer.initial;
       const apply = (index: number, term: number): void => {
@@ -40,7 +40,7 @@ test('the applied entries that a long log lacks are found after any change', () 
         observed = observer.on(observed, { name: 'applied', process: 's1', data });
       };
       for (let index = 1; index <= minTrackedLength; index++) apply(index, 1);
-      for (const { kind, offset, term } of given) {
+      for (const { kind, offset, term } of generated) {
         log = changed(log, kind, offset, noOp(term));
         if (kind === 'apply') apply(log.length + 2 - offset, term);
         const expected = Object.entries(observed.entries)
@@ -55,9 +55,9 @@ test('the applied entries that a long log lacks are found after any change', () 
 
 test('the newest configuration of a long log is found after any change', () => {
   fc.assert(
-    fc.property(steps, (given) => {
+    fc.property(steps, (generated) => {
       let log = longLog();
-      for (const { kind, offset, term } of given) {
+      for (const { kind, offset, term } of generated) {
         const entry: Entry =
           term === 1
             ? noOp(term)

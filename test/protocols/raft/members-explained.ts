@@ -24,12 +24,12 @@ export function expectMembersExplained(seeds: number, first = 1): ReadonlyMap<st
     ] as (typeof changeSequences)[number];
     const profile = swarm(raftMembers as AnySystem, seed, { parameters });
     // Changes run sequentially, so a run that is unfinished at the horizon gets ten more seconds.
-    const within = (horizonMs: number) =>
+    const runUntil = (horizonMs: number) =>
       run(raftMembers as AnySystem, { seed, parameters, ...profile, horizonMs });
-    const soon = within(profile.horizonMs);
-    const result = ['stuck', 'unknown'].includes(soon.outcome)
-      ? within(profile.horizonMs + 10_000)
-      : soon;
+    const firstRun = runUntil(profile.horizonMs);
+    const result = ['stuck', 'unknown'].includes(firstRun.outcome)
+      ? runUntil(profile.horizonMs + 10_000)
+      : firstRun;
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     count(result.outcome);
     const { marks } = result.metrics;

@@ -19,8 +19,8 @@ describe('membership changes are safe, and every change completes', () => {
     const set = Object.entries(options.parameters ?? {}).map(
       ([name, value]) => `${name}=${value === '' ? "''" : value}`,
     );
-    const within = scope === undefined ? '' : describeScope(scope);
-    rows.push([subject, set.join(', '), within, distinct, verdict]);
+    const scopeText = scope === undefined ? '' : describeScope(scope);
+    rows.push([subject, set.join(', '), scopeText, distinct, verdict]);
   });
 
   test('each property was exercised', () => {

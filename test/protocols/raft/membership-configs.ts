@@ -5,24 +5,24 @@ type CheckCase = readonly [what: string, options: CheckOptions];
 
 const crash = { crashes: 1 };
 /** Two of three servers are members, and there are two successive leaders. */
-const three = { servers: 3, members: 2, orders: 's1:+s3', standing: 's1 s2' };
-const two = { ...three, servers: 2 };
-const one = { ...two, members: 1 };
+const threeServers = { servers: 3, members: 2, orders: 's1:+s3', standing: 's1 s2' };
+const twoServers = { ...threeServers, servers: 2 };
+const one = { ...twoServers, members: 1 };
 
 export const membershipChecks: readonly CheckCase[] = [
   ['2 servers, a transfer and a removal, any candidate', { parameters: { servers: 2 } }],
   [
     '2 servers take in a third, and a crash',
-    { parameters: { ...three, terms: 1, standing: 's1' }, scope: crash },
+    { parameters: { ...threeServers, terms: 1, standing: 's1' }, scope: crash },
   ],
-  ['1 of 2 servers goes, 2 leaders', { parameters: { ...two, orders: 's1:-s2' } }],
+  ['1 of 2 servers goes, 2 leaders', { parameters: { ...twoServers, orders: 's1:-s2' } }],
   [
     'the leader of 2 servers goes, whoever stands',
-    { parameters: { ...two, orders: 's1:-s1', standing: '' } },
+    { parameters: { ...twoServers, orders: 's1:-s1', standing: '' } },
   ],
   [
     'a removal that is in one log alone, whoever stands',
-    { parameters: { ...two, logs: '1=s2 -', orders: '', standing: '', terms: 3 } },
+    { parameters: { ...twoServers, logs: '1=s2 -', orders: '', standing: '', terms: 3 } },
   ],
   [
     '1 server takes in a second, which gets a snapshot',
@@ -39,34 +39,47 @@ export const membershipChecks: readonly CheckCase[] = [
   [
     '3 servers, a joint configuration in one log alone',
     {
-      parameters: { ...three, logs: '- 1 1.1=s1,s2/s3', orders: '', standing: '- s2,s3' },
+      parameters: { ...threeServers, logs: '- 1 1.1=s1,s2/s3', orders: '', standing: '- s2,s3' },
     },
   ],
-  ['2 servers, leadership transfer', { parameters: { ...two, orders: 's1:>s2', standing: '' } }],
+  [
+    '2 servers, leadership transfer',
+    { parameters: { ...twoServers, orders: 's1:>s2', standing: '' } },
+  ],
   [
     '2 servers, leadership transfer that may be given up, and a crash',
     {
-      parameters: { ...two, orders: 's1:>s2', standing: 's1', terms: 1 },
+      parameters: { ...twoServers, orders: 's1:>s2', standing: 's1', terms: 1 },
       scope: crash,
     },
   ],
 ];
 
 export const largeMembershipChecks: readonly CheckCase[] = [
-  ['2 servers take in a third, 2 leaders', { parameters: three }],
+  ['2 servers take in a third, 2 leaders', { parameters: threeServers }],
   [
     'from s1 to s2 and s3 by joint consensus, 2 leaders',
-    { parameters: { ...three, members: 1, orders: 's1:=s2,s3' } },
+    { parameters: { ...threeServers, members: 1, orders: 's1:=s2,s3' } },
   ],
   [
     'from s1 and s2 to s2 and s3 by joint consensus, 2 leaders',
-    { parameters: { ...three, orders: 's1:=s2,s3' } },
+    { parameters: { ...threeServers, orders: 's1:=s2,s3' } },
   ],
-  ['3 servers, leadership transfer', { parameters: { ...three, members: 3, orders: 's1:>s2' } }],
+  [
+    '3 servers, leadership transfer',
+    { parameters: { ...threeServers, members: 3, orders: 's1:>s2' } },
+  ],
   [
     '3 servers and a newcomer, 1 leader',
     {
-      parameters: { ...three, servers: 4, members: 3, orders: 's1:+s4', standing: 's1', terms: 1 },
+      parameters: {
+        ...threeServers,
+        servers: 4,
+        members: 3,
+        orders: 's1:+s4',
+        standing: 's1',
+        terms: 1,
+      },
     },
   ],
 ];

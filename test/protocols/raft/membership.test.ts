@@ -10,7 +10,7 @@ import {
   reachedByQuorum,
   votersUpTo,
 } from '../../../src/protocols/logs/raft/membership/configuration.ts';
-import { parseOrders } from '../../../src/protocols/logs/raft/membership/parse-orders.ts';
+import { parseAdminRequests } from '../../../src/protocols/logs/raft/membership/parse-admin-requests.ts';
 import type { Entry, Voters } from '../../../src/protocols/logs/raft/messages.ts';
 import type { LiveServer, Observed } from '../../../src/protocols/logs/raft/observer.ts';
 import { parseLogs } from '../../../src/protocols/logs/raft/parse-parameters.ts';
@@ -25,34 +25,40 @@ const configuration = (...voters: Voters): Entry => ({
   serial: 0,
 });
 const first = ['s1', 's2', 's3'];
-const four = ['s1', 's2', 's3', 's4'];
-const log: Log = [noOp, configuration(four), noOp, configuration(four, ['s4', 's5'])];
+const fourServers = ['s1', 's2', 's3', 's4'];
+const log: Log = [noOp, configuration(fourServers), noOp, configuration(fourServers, ['s4', 's5'])];
 
 describe('the active configuration', () => {
   test('is the newest in the log, committed or not', () => {
-    expect(newestConfiguration(log, first)).toEqual({ voters: [four, ['s4', 's5']], index: 4 });
+    expect(newestConfiguration(log, first)).toEqual({
+      voters: [fourServers, ['s4', 's5']],
+      index: 4,
+    });
     expect(newestConfiguration([noOp], first)).toEqual({ voters: [first], index: 0 });
   });
   test('reverts to the previous one when its entry is truncated', () => {
-    expect(newestConfiguration(upTo(log, 3), first)).toEqual({ voters: [four], index: 2 });
+    expect(newestConfiguration(upTo(log, 3), first)).toEqual({ voters: [fourServers], index: 2 });
     expect(newestConfiguration(upTo(log, 1), first)).toEqual({ voters: [first], index: 0 });
-    expect(configurationBefore(log, first, 4)).toEqual({ voters: [four], index: 2 });
+    expect(configurationBefore(log, first, 4)).toEqual({ voters: [fourServers], index: 2 });
   });
   test('survives the compaction of its entry', () => {
     const voters = votersUpTo(log, 3) as Voters;
     const snapshot = { type: 'snapshot', index: 3, term: 1, state: null, voters } as const;
-    const short = compactLog(log, snapshot);
-    expect(newestConfiguration(upTo(short, 3), first)).toEqual({ voters: [four], index: 3 });
-    expect(newestConfiguration(short, first).index).toBe(4);
+    const compacted = compactLog(log, snapshot);
+    expect(newestConfiguration(upTo(compacted, 3), first)).toEqual({
+      voters: [fourServers],
+      index: 3,
+    });
+    expect(newestConfiguration(compacted, first).index).toBe(4);
     expect(votersUpTo(log, 1)).toBeUndefined();
   });
 });
 
 describe('a majority', () => {
   test('is more than half of the voters, and nobody else counts', () => {
-    expect(isQuorum([four], ['s1', 's2'])).toBe(false);
-    expect(isQuorum([four], ['s1', 's2', 's5'])).toBe(false);
-    expect(isQuorum([four], ['s1', 's2', 's4'])).toBe(true);
+    expect(isQuorum([fourServers], ['s1', 's2'])).toBe(false);
+    expect(isQuorum([fourServers], ['s1', 's2', 's5'])).toBe(false);
+    expect(isQuorum([fourServers], ['s1', 's2', 's4'])).toBe(true);
   });
   test('of a joint configuration is one of each set (etcd, joint_vote.txt)', () => {
     const joint: Voters = [first, ['s3', 's4', 's5']];
@@ -65,7 +71,7 @@ describe('a majority', () => {
     const at: Readonly<Record<string, number>> = { s1: 9, s2: 7, s3: 5, s4: 3, s5: 1 };
     const reached = (voter: string): number => at[voter] ?? 0;
     expect(reachedByQuorum([first], reached)).toBe(7);
-    expect(reachedByQuorum([four], reached)).toBe(5);
+    expect(reachedByQuorum([fourServers], reached)).toBe(5);
     expect(reachedByQuorum([first, ['s3', 's4', 's5']], reached)).toBe(3);
   });
 });
@@ -94,7 +100,7 @@ function runScenario(
 
 test('a new server catches up before it becomes a voter', () => {
   const { configurations, leaders } = runScenario('server-added');
-  expect([configurations, leaders]).toEqual([[[four]], { 1: 's1' }]);
+  expect([configurations, leaders]).toEqual([[[fourServers]], { 1: 's1' }]);
 });
 
 test('a new server that does not respond is dropped, and the others continue', () => {
@@ -153,7 +159,7 @@ describe('membership requests', () => {
     ['+s1,s2', 'names 2 servers'],
     ['=s1,s1', 'names a server twice'],
   ])('%s is a usage error', (text, reason) => {
-    expect(() => parseOrders(text, first)).toThrow(reason);
+    expect(() => parseAdminRequests(text, first)).toThrow(reason);
   });
   test('that are invalid are rejected, and those already in effect are acknowledged', () => {
     const { end, outcome, marks, leaders } = runScenario('leadership-transfer', undefined, {

@@ -44,14 +44,14 @@ const requestVote = (term: number, index: number, last: number) => ({
 const appendEntries = (
   term: number,
   index: number,
-  of: number,
+  prevLogTerm: number,
   entries: readonly Entry[] = [],
   commit = 0,
 ) => ({
   type: 'AppendEntries',
   from: 's2',
   term,
-  previous: { index, term: of },
+  previous: { index, term: prevLogTerm },
   entries,
   commit,
   round: 0,
@@ -94,8 +94,11 @@ describe('a vote', () => {
     const voter = server('1 1 1');
     const first = voter.gets(requestVote(2, 1, 1));
     expect([writes(first), sent(first)]).toEqual([1, [{ type: 'Vote', term: 2, granted: true }]]);
-    const again = voter.gets(requestVote(2, 1, 1));
-    expect([writes(again), sent(again)]).toEqual([0, [{ type: 'Vote', term: 2, granted: true }]]);
+    const secondRequest = voter.gets(requestVote(2, 1, 1));
+    expect([writes(secondRequest), sent(secondRequest)]).toEqual([
+      0,
+      [{ type: 'Vote', term: 2, granted: true }],
+    ]);
     const other = voter.gets({ ...requestVote(2, 1, 1), from: 's3' });
     expect([writes(other), sent(other)]).toEqual([0, []]);
   });

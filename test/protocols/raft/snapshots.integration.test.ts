@@ -208,7 +208,7 @@ test('safe, and every outcome explained, under swarm profiles with snapshots', (
 });
 
 describe('a store that compacts its log', () => {
-  const faulty = (system: AnySystem, seed: number) => {
+  const runWithFaults = (system: AnySystem, seed: number) => {
     const parameters = { clients: 3, operations: 6, snapshotEvery: 2 };
     return run(system, { seed, parameters, ...swarm(system, seed, { parameters }) });
   };
@@ -216,7 +216,7 @@ describe('a store that compacts its log', () => {
   test('stays linearizable under 20 profiles: the sessions are a part of the snapshot', () => {
     let installed = 0;
     for (let seed = 1; seed <= 20; seed++) {
-      const { verdict, outcome, metrics } = faulty(kvRaft as AnySystem, seed);
+      const { verdict, outcome, metrics } = runWithFaults(kvRaft as AnySystem, seed);
       expect([verdict, outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
       installed += metrics.marks.installed ?? 0;
     }
@@ -224,7 +224,7 @@ describe('a store that compacts its log', () => {
   });
 
   test('is caught within 20 profiles if a snapshot carries its index but not its state', () => {
-    const hollow = variant(kvRaft as AnySystem, 'hollow-snapshot', {
+    const emptySnapshots = variant(kvRaft as AnySystem, 'hollow-snapshot', {
       provide: {
         server: {
           actions: {
@@ -237,6 +237,8 @@ describe('a store that compacts its log', () => {
       },
     }) as AnySystem;
     const seeds = Array.from({ length: 20 }, (_, index) => index + 1);
-    expect(seeds.find((seed) => faulty(hollow, seed).verdict === 'violated')).toBeDefined();
+    expect(
+      seeds.find((seed) => runWithFaults(emptySnapshots, seed).verdict === 'violated'),
+    ).toBeDefined();
   });
 });

@@ -50,9 +50,9 @@ test('servers with a live leader reject candidates: s4 cannot reach s1, and all 
     return Object.keys((end.observed as { readonly leaders: object }).leaders).length;
   };
   expect(rounds(raft as AnySystem)).toBe(1);
-  const deaf = { provide: { server: { guards: { hasLeader: () => false } } } };
+  const ignoresLeader = { provide: { server: { guards: { hasLeader: () => false } } } };
   // This happens only once: s1, which is cut off from s4, then lacks entries that s4 committed and cannot win again.
-  expect(rounds(variant(raft as AnySystem, 'deaf', deaf) as AnySystem)).toBe(2);
+  expect(rounds(variant(raft as AnySystem, 'deaf', ignoresLeader) as AnySystem)).toBe(2);
 });
 
 describe('a server that was cut off', () => {
@@ -108,12 +108,12 @@ test('pre-vote costs 2(n - 1) messages, one round trip and no write (raft-costs.
       );
       return { metrics, atMs: (elected?.atUs ?? 0) / 1000 };
     };
-    const [without, result] = [election(false), election(true)];
-    expect(result.metrics.messages.sent - without.metrics.messages.sent).toBe(
+    const [baseline, result] = [election(false), election(true)];
+    expect(result.metrics.messages.sent - baseline.metrics.messages.sent).toBe(
       evaluate(preVoteCosts?.messages ?? '', { n }),
     );
-    expect(result.metrics.writes.forced).toBe(without.metrics.writes.forced);
-    expect(result.atMs - without.atMs).toBe(n === 1 ? 0 : 20 * (preVoteCosts?.roundTrips ?? 0));
+    expect(result.metrics.writes.forced).toBe(baseline.metrics.writes.forced);
+    expect(result.atMs - baseline.atMs).toBe(n === 1 ? 0 : 20 * (preVoteCosts?.roundTrips ?? 0));
   }
 });
 

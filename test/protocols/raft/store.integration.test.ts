@@ -141,15 +141,15 @@ test('a read costs 2(n - 1) messages, no write and 4 delays (raft-costs.json)', 
         forceLatency: constant(5),
         horizonMs: 2000,
       });
-    const [without, one] = [requested([]), requested([400])];
-    const more = (result: Run): number =>
-      result.metrics.messages.sent - without.metrics.messages.sent;
-    expect(more(one) - 2).toBe(evaluate(readIndex?.messages ?? '', { n }));
-    expect(one.metrics.writes.forced - without.metrics.writes.forced).toBe(
+    const [baseline, one] = [requested([]), requested([400])];
+    const extraMessages = (result: Run): number =>
+      result.metrics.messages.sent - baseline.metrics.messages.sent;
+    expect(extraMessages(one) - 2).toBe(evaluate(readIndex?.messages ?? '', { n }));
+    expect(one.metrics.writes.forced - baseline.metrics.writes.forced).toBe(
       Number(readIndex?.forcedWrites),
     );
     expect(one.metrics.operations.latency.maxMs).toBe(n === 1 ? 20 : 40);
     // The two other reads arrive during the first one's round, and share the next round.
-    if (n > 1) expect(more(requested([400, 405, 406])) - 6).toBe(2 * 2 * (n - 1));
+    if (n > 1) expect(extraMessages(requested([400, 405, 406])) - 6).toBe(2 * 2 * (n - 1));
   }
 });

@@ -6,22 +6,22 @@ import { type AnySystem, type CheckOptions, check, type RunFile } from '../../..
 import { threePhaseCommit } from '../../../src/protocols/index.ts';
 
 const system = threePhaseCommit as AnySystem;
-const yes = (participants: number) => ({ participants, votes: 'yes' });
-const any = (participants: number) => ({ participants, votes: 'any' });
+const allVoteYes = (participants: number) => ({ participants, votes: 'yes' });
+const anyVotes = (participants: number) => ({ participants, votes: 'any' });
 const crashes = (count: number) => ({ crashes: count, duplication: false });
 
 describe('under synchronous timing it is safe and non-blocking', () => {
   const proofs: readonly (readonly [string, CheckOptions])[] = [
-    ['3 participants, 1 crash', { parameters: any(3), scope: crashes(1) }],
-    ['2 participants, 2 crashes', { parameters: any(2), scope: crashes(2) }],
-    ['1 participant, 4 crashes', { parameters: yes(1), scope: crashes(4) }],
+    ['3 participants, 1 crash', { parameters: anyVotes(3), scope: crashes(1) }],
+    ['2 participants, 2 crashes', { parameters: anyVotes(2), scope: crashes(2) }],
+    ['1 participant, 4 crashes', { parameters: allVoteYes(1), scope: crashes(4) }],
     [
       '2 participants, 1 crash, lost messages',
-      { parameters: yes(2), scope: { ...crashes(1), loss: true } },
+      { parameters: allVoteYes(2), scope: { ...crashes(1), loss: true } },
     ],
     [
       '2 participants, 1 crash, copies',
-      { parameters: yes(2), scope: { crashes: 1, duplication: true } },
+      { parameters: allVoteYes(2), scope: { crashes: 1, duplication: true } },
     ],
   ];
   test.each(proofs)('%s', (_, options) => {
@@ -38,18 +38,18 @@ describe('it breaks AC1', () => {
   const violations: readonly (readonly [string, CheckOptions, number])[] = [
     [
       'where timers lie, with no fault at all',
-      { parameters: yes(2), scope: crashes(0), timing: 'asynchronous' },
+      { parameters: allVoteYes(2), scope: crashes(0), timing: 'asynchronous' },
       16,
     ],
-    ['in a partition', { parameters: yes(2), scope: { ...crashes(0), partitions: 1 } }, 17],
+    ['in a partition', { parameters: allVoteYes(2), scope: { ...crashes(0), partitions: 1 } }, 17],
     [
       'where a loss fools a time-out',
-      { parameters: yes(2), scope: { ...crashes(2), loss: true } },
+      { parameters: allVoteYes(2), scope: { ...crashes(2), loss: true } },
       18,
     ],
     [
       'when a promise is lost with its disk',
-      { parameters: yes(2), scope: { ...crashes(1), diskLosses: 1 } },
+      { parameters: allVoteYes(2), scope: { ...crashes(1), diskLosses: 1 } },
       18,
     ],
   ];

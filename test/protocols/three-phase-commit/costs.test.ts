@@ -9,8 +9,8 @@ import { evaluate } from '../../calibration/formula.ts';
 import costs from '../../calibration/three-phase-costs.json' with { type: 'json' };
 import { decidedAt } from './decided-at.ts';
 
-function faultless(participants: number, d = 10, w = 5): Run {
-  const settings = { latency: constant(d), forceLatency: constant(w), think: constant(0) };
+function runFaultFree(participants: number, d = 10, writeMs = 5): Run {
+  const settings = { latency: constant(d), forceLatency: constant(writeMs), think: constant(0) };
   const parameters = { participants, votes: 'yes' } as const;
   return run(threePhaseCommit, { seed: 1, parameters, ...settings, trace: true });
 }
@@ -20,7 +20,7 @@ const [basic] = costs.forcedWrites;
 describe('a commit without faults', () => {
   for (let n = 1; n <= 10; n++)
     test(`costs ${costs.messages} messages and ${basic?.total} forced writes: N = ${n}`, () => {
-      const { metrics, end } = faultless(n);
+      const { metrics, end } = runFaultFree(n);
       const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
       expect(Object.values(decided)).toEqual(Array(n + 1).fill('commit'));
       expect(metrics.messages.sent).toBe(evaluate(costs.messages, { N: n }));
@@ -34,7 +34,7 @@ describe('a commit without faults', () => {
 
   test('equals the published rows', () => {
     for (const { n, messages, forcedWritesBasic } of costs.rows) {
-      const { metrics } = faultless(n);
+      const { metrics } = runFaultFree(n);
       expect([metrics.messages.sent, metrics.writes.forced]).toEqual([messages, forcedWritesBasic]);
     }
   });
@@ -42,17 +42,17 @@ describe('a commit without faults', () => {
 
 describe('the timeline of a commit', () => {
   const { coordinatorDecides, participantsDecide } = costs.delays;
-  for (const [d, w] of [
+  for (const [d, writeMs] of [
     [10, 5],
     [1, 0],
     [0, 3],
     [7, 1],
     [2.5, 0.25],
   ] as const)
-    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${d}, w = ${w}`, () => {
-      const result = faultless(3, d, w);
+    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${d}, w = ${writeMs}`, () => {
+      const result = runFaultFree(3, d, writeMs);
       // The coordinator decides after two forced writes, `prepared` and `commit`. A participant decides after a third.
-      expect(decidedAt(result, /coordinator/)).toEqual([coordinatorDecides * d + 2 * w]);
-      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * d + 3 * w]);
+      expect(decidedAt(result, /coordinator/)).toEqual([coordinatorDecides * d + 2 * writeMs]);
+      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * d + 3 * writeMs]);
     });
 });

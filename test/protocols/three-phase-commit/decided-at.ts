@@ -2,11 +2,12 @@
 import type { Run } from '../../../src/index.ts';
 
 /** The distinct times, in ms, at which processes with a matching address decided. */
-export const decidedAt = ({ trace }: Run, of: RegExp): readonly number[] => [
+export const decidedAt = ({ trace }: Run, namePattern: RegExp): readonly number[] => [
   ...new Set(
     trace.flatMap(({ atUs = 0, effects }) =>
       effects.some(
-        (effect) => effect.type === 'mark' && effect.name === 'decided' && of.test(effect.process),
+        (effect) =>
+          effect.type === 'mark' && effect.name === 'decided' && namePattern.test(effect.process),
       )
         ? [atUs / 1000]
         : [],

@@ -14,14 +14,14 @@ describe('the smallest violation', () => {
     ]);
     expect(result.end.observed).toMatchObject({ decided: { p1: 'commit', p2: 'abort' } });
     const steps = result.trace.flatMap(({ decision, effects }) => {
-      const got =
+      const received =
         decision.type === 'deliver' ? [`${decision.to} gets ${decision.message.type}`] : [];
-      const did = effects.flatMap((effect) => {
+      const actions = effects.flatMap((effect) => {
         if (effect.type === 'send')
           return [`${effect.envelope.from} sends ${effect.envelope.message.type}`];
         return effect.type === 'mark' ? [`${effect.process} ${effect.name}`] : [];
       });
-      return [decision.type, ...got, ...did];
+      return [decision.type, ...received, ...actions];
     });
     const order = [
       'coordinator sends PREPARE',

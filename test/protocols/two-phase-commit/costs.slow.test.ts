@@ -8,7 +8,7 @@ import { twoPhaseCommit } from '../../../src/protocols/index.ts';
 import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 import costs from '../../calibration/commit-costs.json' with { type: 'json' };
 import { evaluate } from '../../calibration/formula.ts';
-import { named, records } from './records.ts';
+import { recordNames, records } from './records.ts';
 
 const inDoubt = { from: 'uncertain', to: 'certain' };
 
@@ -17,7 +17,7 @@ interface Settings {
   readonly w: number;
 }
 
-function faultless(
+function runFaultFree(
   parameters: Readonly<Record<string, unknown>>,
   { d, w }: Settings = { d: 10, w: 5 },
   seed = 1,
@@ -36,7 +36,7 @@ describe('a commit without faults', () => {
   const { commit } = costs;
   for (let n = 1; n <= 10; n++)
     test(`costs ${commit.messagesCommit} messages and ${commit.totalForcedWrites} forced writes: N = ${n}`, () => {
-      const result = faultless({ participants: n, votes: 'yes' });
+      const result = runFaultFree({ participants: n, votes: 'yes' });
       const { messages, messagesByType, writes, nodes } = result.metrics;
       const at = { N: n };
       expect(new Set(decisionsOf(result))).toEqual(new Set(['commit']));
@@ -58,18 +58,18 @@ describe('a commit without faults', () => {
 
   test('equals the published rows, where there are some', () => {
     for (const { n, messages, forcedWrites } of commit.rows) {
-      const { metrics } = faultless({ participants: n, votes: 'yes' });
+      const { metrics } = runFaultFree({ participants: n, votes: 'yes' });
       expect([metrics.messages.sent, metrics.writes.forced]).toEqual([messages, forcedWrites]);
     }
   });
 
   test('writes the records that the papers name, forced and unforced', () => {
-    const result = faultless({ participants: 1, votes: 'yes' });
+    const result = runFaultFree({ participants: 1, votes: 'yes' });
     expect(records(result, /^coordinator$/)).toEqual(
-      named(commit.coordinatorForcedRecords, commit.coordinatorUnforcedRecords),
+      recordNames(commit.coordinatorForcedRecords, commit.coordinatorUnforcedRecords),
     );
     expect(records(result, /^p/)).toEqual(
-      named(commit.participantForcedRecords, commit.participantUnforcedRecords),
+      recordNames(commit.participantForcedRecords, commit.participantUnforcedRecords),
     );
   });
 });
@@ -98,29 +98,29 @@ describe('an abort without faults', () => {
     expect(nodes.coordinator?.writes.forced).toBeGreaterThanOrEqual(min);
     expect(nodes.coordinator?.writes.forced).toBeLessThanOrEqual(max);
     const { votes } = result.end.observed as { readonly votes: Readonly<Record<string, boolean>> };
-    for (const [voter, yes] of Object.entries(votes)) {
-      const legal = yes ? abort.yesVoterForcedWrites : abort.noVoterForcedWrites;
+    for (const [voter, votedYes] of Object.entries(votes)) {
+      const allowedRange = votedYes ? abort.yesVoterForcedWrites : abort.noVoterForcedWrites;
       const forced = nodes[voter]?.writes.forced ?? 0;
-      expect(forced, voter).toBeGreaterThanOrEqual(legal.min);
-      expect(forced, voter).toBeLessThanOrEqual(legal.max);
+      expect(forced, voter).toBeGreaterThanOrEqual(allowedRange.min);
+      expect(forced, voter).toBeLessThanOrEqual(allowedRange.max);
     }
   };
 
   for (let n = 1; n <= 10; n++)
     test(`costs ${abort.messagesTotal} messages: N = ${n}, one no and no yes at all`, () => {
-      expectCosts(faultless({ participants: n, votes: 'one-no' }), n, n - 1);
-      expectCosts(faultless({ participants: n, votes: 'any' }, undefined, 1, allNo), n, 0);
+      expectCosts(runFaultFree({ participants: n, votes: 'one-no' }), n, n - 1);
+      expectCosts(runFaultFree({ participants: n, votes: 'any' }, undefined, 1, allNo), n, 0);
     });
 
   test('costs that for every number of yes votes between', () => {
     const observed = new Set<number>();
     for (let seed = 1; seed <= 400 && observed.size < 4; seed++) {
-      const result = faultless({ participants: 4, votes: 'any' }, undefined, seed);
+      const result = runFaultFree({ participants: 4, votes: 'any' }, undefined, seed);
       if (decisionsOf(result).includes('commit')) continue;
       const { votes } = result.end.observed as {
         readonly votes: Readonly<Record<string, boolean>>;
       };
-      const k = Object.values(votes).filter((yes) => yes).length;
+      const k = Object.values(votes).filter((votedYes) => votedYes).length;
       expectCosts(result, 4, k);
       observed.add(k);
     }
@@ -131,8 +131,8 @@ describe('an abort without faults', () => {
     for (const { n, k, messages } of abort.rows) {
       const result =
         k === 0
-          ? faultless({ participants: n, votes: 'any' }, undefined, 1, allNo)
-          : faultless({ participants: n, votes: 'one-no' });
+          ? runFaultFree({ participants: n, votes: 'any' }, undefined, 1, allNo)
+          : runFaultFree({ participants: n, votes: 'one-no' });
       expect(result.metrics.messages.sent).toBe(messages);
     }
   });
@@ -149,17 +149,17 @@ const timings: readonly Settings[] = [
 describe('the timeline of a commit', () => {
   for (const { d, w } of timings)
     test(`follows the formulas: d = ${d} ms, w = ${w} ms`, () => {
-      const result = faultless({ participants: 3, votes: 'yes' }, { d, w });
+      const result = runFaultFree({ participants: 3, votes: 'yes' }, { d, w });
       const at = (matches: (line: string) => boolean): number[] => {
         const times = result.trace.flatMap(({ atUs = 0, decision, effects }) => {
           const received = decision.type === 'deliver' ? [`gets ${decision.message.type}`] : [];
-          const did = effects.flatMap((effect) => {
+          const actions = effects.flatMap((effect) => {
             if (effect.type === 'send') return [`sends ${effect.envelope.message.type}`];
             if (effect.type === 'mark')
               return [`${effect.process === 'coordinator' ? 'c' : 'p'} ${effect.name}`];
             return [];
           });
-          return [...received, ...did].filter(matches).map(() => atUs / 1000);
+          return [...received, ...actions].filter(matches).map(() => atUs / 1000);
         });
         return [...new Set(times)];
       };
@@ -183,7 +183,7 @@ describe('the timeline of a commit', () => {
   for (const { d, w } of timings)
     test(`leaves a participant in doubt exactly from d + w to 3d + 2w: d = ${d}, w = ${w}`, () => {
       const { from, until, length } = costs.blockingWindow;
-      const result = faultless({ participants: 3, votes: 'yes' }, { d, w });
+      const result = runFaultFree({ participants: 3, votes: 'yes' }, { d, w });
       const spans = spansIn(result.trace, inDoubt);
       expect(spans).toHaveLength(3);
       expect(result.metrics.spans.inDoubt).toMatchObject({ count: 3, open: 0 });

@@ -33,8 +33,8 @@ export function expectExplained(
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     if (result.outcome === 'blocked') {
       expect(result.reason).toMatch(/^p\d.* in doubt and the coordinator is|^a node is paused or/);
-      const healing = profile.faults.at(-1);
-      expect(healing?.fault === 'heal' && healing.nodes, `seed ${seed}`).toBeDefined();
+      const healFault = profile.faults.at(-1);
+      expect(healFault?.fault === 'heal' && healFault.nodes, `seed ${seed}`).toBeDefined();
     }
     count(result.outcome);
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };

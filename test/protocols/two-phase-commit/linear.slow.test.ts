@@ -10,7 +10,7 @@ import { evaluate } from '../../calibration/formula.ts';
 
 const { linear } = costs;
 
-function faultless(participants: number, votes: 'yes' | 'one-no' | 'any', seed = 1): Run {
+function runFaultFree(participants: number, votes: 'yes' | 'one-no' | 'any', seed = 1): Run {
   return run(linearCommit, { seed, scenario: 'fault-free', parameters: { participants, votes } });
 }
 
@@ -23,7 +23,7 @@ const observedIn = ({ end }: Run) =>
 describe('a commit without faults', () => {
   for (let n = 1; n <= 10; n++)
     test(`costs ${linear.messagesCommit} messages and ${linear.totalForcedWrites} forced writes: S = ${n + 1}`, () => {
-      const result = faultless(n, 'yes');
+      const result = runFaultFree(n, 'yes');
       const { messages, messagesByType, writes, nodes } = result.metrics;
       const at = { N: n, S: n + 1 };
       expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
@@ -38,7 +38,7 @@ describe('a commit without faults', () => {
 
   test('equals the published rows, delays included', () => {
     for (const { n, messages, forcedWrites, delays } of linear.rows) {
-      const { metrics } = faultless(n, 'yes');
+      const { metrics } = runFaultFree(n, 'yes');
       expect([metrics.messages.sent, metrics.writes.forced]).toEqual([messages, forcedWrites]);
       const parameters = { participants: n, votes: 'yes' } as const;
       const settings = { latency: constant(1), forceLatency: constant(0), think: constant(0) };
@@ -68,15 +68,15 @@ describe('a commit without faults', () => {
 test('an abort costs a message for each site, and one more for each before the one that says no', () => {
   const observed = new Set<number>();
   for (let seed = 1; seed <= 300; seed++) {
-    const result = faultless(4, 'any', seed);
+    const result = runFaultFree(4, 'any', seed);
     const { votes, decided } = observedIn(result);
-    const no = [1, 2, 3, 4].find((place) => votes[`p${place}`] === false);
-    if (no === undefined) continue;
+    const noVoter = [1, 2, 3, 4].find((position) => votes[`p${position}`] === false);
+    if (noVoter === undefined) continue;
     expect(new Set(Object.values(decided))).toEqual(new Set(['abort']));
-    expect(result.metrics.messages.sent).toBe(4 + no);
+    expect(result.metrics.messages.sent).toBe(4 + noVoter);
     // A site that has forwarded its yes vote forces both records; the others force none.
-    expect(result.metrics.writes.forced).toBe(2 * no);
-    observed.add(no);
+    expect(result.metrics.writes.forced).toBe(2 * noVoter);
+    observed.add(noVoter);
   }
   expect([...observed].sort()).toEqual([1, 2, 3, 4]);
 });

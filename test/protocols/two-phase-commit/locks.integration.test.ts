@@ -19,7 +19,7 @@ import { expectLocksExplained } from './locks-explained.ts';
 
 const system = lockedCommit as AnySystem;
 
-const inScenario = (scenario: string, parameters: object = {}): Run =>
+const runScenario = (scenario: string, parameters: object = {}): Run =>
   run(system, { seed: 1, scenario, parameters: { ...parameters }, trace: true });
 
 const decidedIn = ({ end }: Run) =>
@@ -27,18 +27,19 @@ const decidedIn = ({ end }: Run) =>
 
 /** The number of transactions of these clients with that outcome. */
 const count = (result: Run, decision: string, clients = /./): number =>
-  Object.entries(decidedIn(result)).filter(([name, how]) => how === decision && clients.test(name))
-    .length;
+  Object.entries(decidedIn(result)).filter(
+    ([name, outcome]) => outcome === decision && clients.test(name),
+  ).length;
 
 describe('the price of blocking', () => {
-  const calm = inScenario('fault-free');
-  const crashed = inScenario('coordinator-crash');
-  const strangers = /^c[23]\./;
+  const faultFree = runScenario('fault-free');
+  const crashed = runScenario('coordinator-crash');
+  const otherClients = /^c[23]\./;
 
   test('without faults everybody commits, one after the other', () => {
-    expect([calm.verdict, calm.outcome]).toEqual(['holds', 'recovered']);
-    expect(count(calm, 'commit')).toBe(15);
-    expect(calm.metrics.marks.committed).toBe(15);
+    expect([faultFree.verdict, faultFree.outcome]).toEqual(['holds', 'recovered']);
+    expect(count(faultFree, 'commit')).toBe(15);
+    expect(faultFree.metrics.marks.committed).toBe(15);
   });
 
   test('one coordinator that crashes while participants are in doubt blocks all other transactions', () => {
@@ -46,28 +47,28 @@ describe('the price of blocking', () => {
     expect(crashed.reason).toBe(
       'p1 holds r1 for c1.1 in doubt and c1 is down; p2 holds r1 for c1.1 in doubt and c1 is down',
     );
-    expect(count(calm, 'commit', strangers)).toBe(10);
-    expect(count(crashed, 'commit', strangers)).toBe(0);
-    expect(count(crashed, 'abort', strangers)).toBe(10);
+    expect(count(faultFree, 'commit', otherClients)).toBe(10);
+    expect(count(crashed, 'commit', otherClients)).toBe(0);
+    expect(count(crashed, 'abort', otherClients)).toBe(10);
     expect(crashed.metrics.spans.inDoubt?.open).toBe(2);
     // Each transaction waits for a lock until it times out, which is longer than any wait without the crash.
     const { lockWait } = crashed.metrics.spans;
-    expect(lockWait?.meanMs).toBeGreaterThan(2 * (calm.metrics.spans.lockWait?.meanMs ?? 0));
+    expect(lockWait?.meanMs).toBeGreaterThan(2 * (faultFree.metrics.spans.lockWait?.meanMs ?? 0));
   });
 
   test('its restart unblocks the remaining transactions', () => {
-    const back = inScenario('coordinator-crash-and-return');
-    expect([back.verdict, back.outcome]).toEqual(['holds', 'recovered']);
-    const committed = count(back, 'commit', strangers);
+    const restarted = runScenario('coordinator-crash-and-return');
+    expect([restarted.verdict, restarted.outcome]).toEqual(['holds', 'recovered']);
+    const committed = count(restarted, 'commit', otherClients);
     expect(committed).toBeGreaterThan(0);
     expect(committed).toBeLessThan(10);
-    expect(decidedIn(back)['c1.1']).toBe('commit');
+    expect(decidedIn(restarted)['c1.1']).toBe('commit');
   });
 
   test('transactions on other rows are unaffected', () => {
-    const apart = inScenario('coordinator-crash-apart', { transactions: 1 });
-    expect(count(apart, 'commit', strangers)).toBe(2);
-    expect(count(apart, 'abort', strangers)).toBe(0);
+    const apart = runScenario('coordinator-crash-apart', { transactions: 1 });
+    expect(count(apart, 'commit', otherClients)).toBe(2);
+    expect(count(apart, 'abort', otherClients)).toBe(0);
   });
 
   test('with any settings, a crash never increases the commits of other clients', () => {
@@ -75,9 +76,11 @@ describe('the price of blocking', () => {
     let lost = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const parameters = { clients: 3, transactions: 2 };
-      const without = run(system, { seed, parameters });
+      const baseline = run(system, { seed, parameters });
       const withCrash = run(system, { seed, parameters, faults: crash });
-      const [before, after] = [without, withCrash].map((item) => count(item, 'commit', strangers));
+      const [before, after] = [baseline, withCrash].map((item) =>
+        count(item, 'commit', otherClients),
+      );
       expect(after, `seed ${seed}`).toBeLessThanOrEqual(before ?? 0);
       lost += (before ?? 0) - (after ?? 0);
     }
@@ -88,32 +91,32 @@ describe('the price of blocking', () => {
 
 describe('deadlock', () => {
   test('two rows locked in opposite order: one gives up by timeout, the other commits', () => {
-    const result = inScenario('deadlock');
+    const result = runScenario('deadlock');
     expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
     expect(Object.values(decidedIn(result)).sort()).toEqual(['abort', 'commit']);
   });
 
   test('in the same order there is none', () => {
-    const result = inScenario('deadlock', { order: 'same' });
+    const result = runScenario('deadlock', { order: 'same' });
     expect(Object.values(decidedIn(result))).toEqual(['commit', 'commit']);
   });
 });
 
 describe('a participant that crashes', () => {
   test('before it has voted forgets its step, and votes no', () => {
-    const result = inScenario('participant-crash-active');
+    const result = runScenario('participant-crash-active');
     expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
     expect(decidedIn(result)).toEqual({ 'c1.1': 'abort', 'c1.2': 'commit' });
   });
 
   test('while in doubt reacquires its locks before any other transaction can', () => {
-    const result = inScenario('participant-crash-prepared');
+    const result = runScenario('participant-crash-prepared');
     expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
     expect(decidedIn(result)['c1.1']).toBe('commit');
   });
 
   test('and loses its disk has lost half a transfer', () => {
-    const result = inScenario('storage-loss');
+    const result = runScenario('storage-loss');
     const violated = result.properties.filter(({ verdict }) => verdict === 'violated');
     expect(violated.map(({ name }) => name)).toContain('money');
   });
@@ -122,7 +125,7 @@ describe('a participant that crashes', () => {
 test.each(['audit', 'lost-messages', 'partition', 'apart'])(
   '%s satisfies all guarantees',
   (scenario) => {
-    const result = inScenario(scenario);
+    const result = runScenario(scenario);
     expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
   },
 );

@@ -5,7 +5,7 @@ import { twoPhaseCommit } from '../../../src/protocols/index.ts';
 import { sized } from '../../sizes.ts';
 
 const seeds = sized(200, 60);
-const judged = ['AC1 agreement', 'AC2 finality', 'AC3 commit validity', 'durability'];
+const safetyProperties = ['AC1 agreement', 'AC2 finality', 'AC3 commit validity', 'durability'];
 
 /** Outcomes and decisions that some seed of the preset must show, else it tests nothing. */
 const mustShow: Readonly<Record<string, readonly string[]>> = {
@@ -31,7 +31,7 @@ describe(`AC1 to AC3 and durability hold, and no run is stuck, under ${seeds} se
           const result = run(twoPhaseCommit, { seed, parameters, faults });
           const subject = `counterpoint run two-phase-commit --faults ${preset} --seed ${seed}`;
           expect(result.verdict, subject).toBe('holds');
-          for (const name of judged) {
+          for (const name of safetyProperties) {
             const property = result.properties.find((property) => property.name === name);
             expect(property?.verdict, `${subject}: ${name}`).toBe('holds');
           }
@@ -46,7 +46,7 @@ describe(`AC1 to AC3 and durability hold, and no run is stuck, under ${seeds} se
         }
         for (const subject of [
           ...(mustShow[preset] ?? ['recovered', 'commit', 'abort']),
-          ...judged,
+          ...safetyProperties,
         ])
           expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(seeds / 40);
       });

@@ -17,14 +17,14 @@ import { presumedAbort, presumedCommit } from '../../../src/protocols/index.ts';
 import { evaluate } from '../../calibration/formula.ts';
 import costs from '../../calibration/presumption-costs.json' with { type: 'json' };
 import { expectExplained } from './explained.ts';
-import { named, records } from './records.ts';
+import { recordNames, records } from './records.ts';
 
 const variants = [
   { system: presumedAbort, id: 'presumedAbort' },
   { system: presumedCommit, id: 'presumedCommit' },
 ] as const;
 
-const faultless = (
+const runFaultFree = (
   system: AnySystem,
   participants: number,
   votes: 'yes' | 'one-no',
@@ -43,7 +43,7 @@ describe.each(variants)('$id', ({ system, id }) => {
 
   test('a commit costs what the formulas say', () => {
     for (let n = 1; n <= 10; n++) {
-      const { messages, writes, nodes } = faultless(system, n, 'yes').metrics;
+      const { messages, writes, nodes } = runFaultFree(system, n, 'yes').metrics;
       expect(messages.sent).toBe(evaluate(commit.messagesCommit, { N: n }));
       expect(writes.forced).toBe(evaluate(commit.totalForcedWrites, { N: n }));
       expect(nodes.coordinator?.writes.forced).toBe(
@@ -52,25 +52,25 @@ describe.each(variants)('$id', ({ system, id }) => {
       expect(nodes.p1?.writes.forced).toBe(evaluate(commit.participantForcedWrites, { N: n }));
     }
     for (const { n, messages, forcedWrites } of commit.rows) {
-      const { metrics } = faultless(system, n, 'yes');
+      const { metrics } = runFaultFree(system, n, 'yes');
       expect([metrics.messages.sent, metrics.writes.forced]).toEqual([messages, forcedWrites]);
     }
   });
 
   test('writes the records that the papers name', () => {
-    const result = faultless(system, 1, 'yes', true);
+    const result = runFaultFree(system, 1, 'yes', true);
     expect(records(result, /^coordinator$/)).toEqual(
-      named(commit.coordinatorForcedRecords, commit.coordinatorUnforcedRecords),
+      recordNames(commit.coordinatorForcedRecords, commit.coordinatorUnforcedRecords),
     );
     expect(records(result, /^p/)).toEqual(
-      named(commit.participantForcedRecords, commit.participantUnforcedRecords),
+      recordNames(commit.participantForcedRecords, commit.participantUnforcedRecords),
     );
   });
 
   test('an abort costs what the formulas say', () => {
     for (let n = 1; n <= 10; n++) {
       const k = n - 1;
-      const { messages, nodes } = faultless(system, n, 'one-no').metrics;
+      const { messages, nodes } = runFaultFree(system, n, 'one-no').metrics;
       expect(messages.sent).toBe(evaluate(abort.messagesTotal, { N: n, k }));
       const { min, max } = abort.coordinatorForcedWrites;
       expect(nodes.coordinator?.writes.forced).toBeGreaterThanOrEqual(min);
@@ -78,7 +78,8 @@ describe.each(variants)('$id', ({ system, id }) => {
       if (k > 0) expect(nodes.p1?.writes.forced).toBe(abort.yesVoterForcedWrites.min);
     }
     for (const { n, k, messages } of abort.rows)
-      if (k === n - 1) expect(faultless(system, n, 'one-no').metrics.messages.sent).toBe(messages);
+      if (k === n - 1)
+        expect(runFaultFree(system, n, 'one-no').metrics.messages.sent).toBe(messages);
   });
 
   test.each([
@@ -105,7 +106,7 @@ describe.each(variants)('$id', ({ system, id }) => {
 });
 
 const noop = assign({});
-const tellCommit = emit(({ event }) =>
+const sendCommit = emit(({ event }) =>
   send((event as unknown as { readonly from: string }).from, { type: 'COMMIT' }),
 );
 
@@ -147,7 +148,7 @@ const bugs: readonly (readonly [string, AnySystem, Variation, readonly string[]]
   [
     'presumed abort that answers commit',
     presumedAbort,
-    { provide: { coordinator: { actions: { tellPresumed: tellCommit } } } },
+    { provide: { coordinator: { actions: { tellPresumed: sendCommit } } } },
     ['AC1 agreement', 'AC3 commit validity'],
   ],
   [
@@ -168,12 +169,12 @@ const bugs: readonly (readonly [string, AnySystem, Variation, readonly string[]]
   ],
 ];
 
-test.each(bugs)('%s is found', (name, system, variation, breaks) => {
+test.each(bugs)('%s is found', (name, system, variation, violatedProperty) => {
   const { properties } = check(variant(system, name, variation), {
     parameters: { participants: 2 },
     scope: { crashes: 1, loss: false, duplication: false },
   });
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  expect(breaks).toContain(violated[0]?.name);
+  expect(violatedProperty).toContain(violated[0]?.name);
   expect(violated[0]?.counterexample).toBeDefined();
 });

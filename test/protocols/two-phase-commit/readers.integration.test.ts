@@ -8,7 +8,7 @@ import { type AnySystem, check, type Run, run, UserError, variant } from '../../
 import { presumedAbort, presumedCommit, twoPhaseCommit } from '../../../src/protocols/index.ts';
 import costs from '../../calibration/family-costs.json' with { type: 'json' };
 import { evaluate } from '../../calibration/formula.ts';
-import { named, records } from './records.ts';
+import { recordNames, records } from './records.ts';
 
 const variants = [
   { id: 'presumedNothing', system: twoPhaseCommit as AnySystem },
@@ -19,12 +19,12 @@ const variants = [
 const { rules, rows } = costs.readOnlyOptimisation;
 
 /** The paper's cost formula for a variant, if it has one. */
-const ruleFor = (id: string, updating: number) =>
+const ruleFor = (id: string, updaters: number) =>
   rules.find(
-    (rule) => rule.variants.includes(id) && (rule.condition === 'u = 0') === (updating === 0),
+    (rule) => rule.variants.includes(id) && (rule.condition === 'u = 0') === (updaters === 0),
   );
 
-const faultless = (system: AnySystem, participants: number, readers: number): Run =>
+const runFaultFree = (system: AnySystem, participants: number, readers: number): Run =>
   run(system, {
     seed: 1,
     scenario: 'fault-free',
@@ -43,7 +43,7 @@ describe.each(variants)('$id', ({ id, system }) => {
     for (let n = 1; n <= 10; n++)
       for (let r = 0; r <= n; r++) {
         const u = n - r;
-        const result = faultless(system, n, r);
+        const result = runFaultFree(system, n, r);
         const { messages, messagesByType, writes, nodes } = result.metrics;
         expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
         const rule = ruleFor(id, u);
@@ -69,20 +69,20 @@ describe.each(variants)('$id', ({ id, system }) => {
   });
 
   test('equals the published rows', () => {
-    for (const { n, r, messages, forcedWrites, variant: of } of rows) {
-      if (of !== id) continue;
-      const { metrics } = faultless(system, n, r);
+    for (const { n, r, messages, forcedWrites, variant: variantId } of rows) {
+      if (variantId !== id) continue;
+      const { metrics } = runFaultFree(system, n, r);
       expect([metrics.messages.sent, metrics.writes.forced]).toEqual([messages, forcedWrites]);
     }
   });
 
   test('a transaction that only reads commits, and leaves the records that the papers say', () => {
-    const result = faultless(system, 3, 3);
+    const result = runFaultFree(system, 3, 3);
     expect(observedIn(result).decided).toEqual({ coordinator: 'commit' });
     const left = {
-      presumedNothing: named(['commit'], ['end']),
+      presumedNothing: recordNames(['commit'], ['end']),
       presumedAbort: [],
-      presumedCommit: named(['initiation'], ['end']),
+      presumedCommit: recordNames(['initiation'], ['end']),
     };
     expect(records(result, /./)).toEqual(left[id]);
   });
@@ -192,7 +192,9 @@ describe('read-only bugs that only other presumptions and timings reveal', () =>
 });
 
 test('more readers than participants give a one-line error', () => {
-  const ask = () => run(twoPhaseCommit, { seed: 1, parameters: { participants: 2, readers: 3 } });
-  expect(ask).toThrow(UserError);
-  expect(ask).toThrow('readers is 3, but there are 2 participants; it cannot exceed their number');
+  const start = () => run(twoPhaseCommit, { seed: 1, parameters: { participants: 2, readers: 3 } });
+  expect(start).toThrow(UserError);
+  expect(start).toThrow(
+    'readers is 3, but there are 2 participants; it cannot exceed their number',
+  );
 });

@@ -2,10 +2,10 @@
 import type { Run } from '../../../src/index.ts';
 
 /** `forced commit`: the records of these processes, with their durability, in the order of writing. */
-export function records({ trace }: Run, who: RegExp): string[] {
+export function records({ trace }: Run, namePattern: RegExp): string[] {
   return trace.flatMap(({ effects }) =>
     effects.flatMap((effect) =>
-      effect.type === 'write' && who.test(effect.process)
+      effect.type === 'write' && namePattern.test(effect.process)
         ? [`${effect.durability} ${(effect.record as { readonly record: string }).record}`]
         : [],
     ),
@@ -13,7 +13,7 @@ export function records({ trace }: Run, who: RegExp): string[] {
 }
 
 /** The record names from a paper, in the format of `records`. */
-export const named = (forced: readonly string[], unforced: readonly string[]): string[] => [
+export const recordNames = (forced: readonly string[], unforced: readonly string[]): string[] => [
   ...forced.map((name) => `forced ${name}`),
   ...unforced.map((name) => `unforced ${name}`),
 ];

@@ -4,12 +4,12 @@ import { type AnySystem, run, swarm } from '../../../src/index.ts';
 
 /**
  * Runs a swarm profile for each seed from 1, varying sizes, votes, the termination protocol and the parameters from
- * `own`. Expects all properties to hold, and a reason for every blocked process. Counts outcomes and decisions.
+ * `extraParameters`. Expects all properties to hold, and a reason for every blocked process. Counts outcomes and decisions.
  */
 export function expectRelativeExplained(
   system: AnySystem,
   seeds: number,
-  own = (_seed: number): Readonly<Record<string, number>> => ({}),
+  extraParameters = (_seed: number): Readonly<Record<string, number>> => ({}),
 ): ReadonlyMap<string, number> {
   const observed = new Map<string, number>();
   const count = (subject: string): void => {
@@ -18,14 +18,19 @@ export function expectRelativeExplained(
   for (let seed = 1; seed <= seeds; seed++) {
     const votes = seed % 3 === 0 ? 'yes' : 'any';
     const cooperative = seed % 2 === 0;
-    const parameters = { participants: 1 + (seed % 6), votes, cooperative, ...own(seed) };
+    const parameters = {
+      participants: 1 + (seed % 6),
+      votes,
+      cooperative,
+      ...extraParameters(seed),
+    };
     const profile = swarm(system, seed, { parameters });
     const result = run(system, { seed, parameters, ...profile });
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     if (result.outcome === 'blocked') {
       expect(result.reason).toMatch(/in doubt and .* is (down|cut off)$|^a node is paused or/);
-      const healing = profile.faults.at(-1);
-      expect(healing?.fault === 'heal' && healing.nodes, `seed ${seed}`).toBeDefined();
+      const healFault = profile.faults.at(-1);
+      expect(healFault?.fault === 'heal' && healFault.nodes, `seed ${seed}`).toBeDefined();
     }
     count(result.outcome);
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };

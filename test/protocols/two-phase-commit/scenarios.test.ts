@@ -7,7 +7,7 @@ import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 
 const inDoubt = { from: 'uncertain', to: 'certain' };
 
-const inScenario = (scenario: string, parameters: object = {}): Run =>
+const runScenario = (scenario: string, parameters: object = {}): Run =>
   run(twoPhaseCommit, { seed: 1, scenario, parameters: { ...parameters }, trace: true });
 
 const decided = ({ end }: Run): Readonly<Record<string, string>> =>
@@ -64,7 +64,7 @@ const claims: Readonly<Record<string, Claim>> = {
 describe('the scenario', () => {
   for (const [name, { outcome, reason, decisions }] of Object.entries(claims))
     test(`${name} ends ${outcome}${reason === undefined ? '' : `: ${reason}`}`, () => {
-      const result = inScenario(name);
+      const result = runScenario(name);
       expect(result.verdict).toBe('holds');
       expect([result.outcome, result.reason]).toEqual([outcome, reason]);
       const now = decided(result);
@@ -73,49 +73,49 @@ describe('the scenario', () => {
     });
 
   test('lost-messages loses some and recovers all the same', () => {
-    const result = inScenario('lost-messages');
+    const result = runScenario('lost-messages');
     expect(result.metrics.drops.loss).toBeGreaterThan(0);
     expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
   });
 
   test('duplicated-messages delivers copies and recovers all the same', () => {
-    const result = inScenario('duplicated-messages');
+    const result = runScenario('duplicated-messages');
     expect(result.metrics.messages.duplicated).toBeGreaterThan(0);
     expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
   });
 
   test('storage-loss is outside the fault model: a participant that forgot its yes vote aborts, and the others commit', () => {
-    const result = inScenario('storage-loss');
+    const result = runScenario('storage-loss');
     expect(result.verdict).toBe('violated');
     expect(decided(result)).toMatchObject({ coordinator: 'commit', p1: 'abort', p2: 'commit' });
   });
 
   test('every scenario has an expected outcome here', () => {
     const others = ['lost-messages', 'duplicated-messages', 'storage-loss'];
-    const known = [...Object.keys(claims), ...others];
-    expect(Object.keys(twoPhaseCommit.scenarios ?? {}).sort()).toEqual(known.sort());
+    const covered = [...Object.keys(claims), ...others];
+    expect(Object.keys(twoPhaseCommit.scenarios ?? {}).sort()).toEqual(covered.sort());
   });
 });
 
 describe('the coordinator that crashes', () => {
   test('strictly before its first decision message leaves every yes-voter blocked until it restarts', () => {
-    const blocked = inScenario('coordinator-crash');
+    const blocked = runScenario('coordinator-crash');
     expect(blocked.metrics.spans.inDoubt).toMatchObject({ count: 3, open: 3 });
-    const back = inScenario('coordinator-crash-and-return');
-    const spans = spansIn(back.trace, inDoubt);
+    const restarted = runScenario('coordinator-crash-and-return');
+    const spans = spansIn(restarted.trace, inDoubt);
     expect(spans).toHaveLength(3);
     // The coordinator crashed at 30 ms with a durable commit record, and sends the decision after it restarts.
     for (const { fromMs, toMs } of spans) expect([fromMs, toMs]).toEqual([15, 540]);
   });
 
   test('before deciding restarts without a record, and an empty log means abort', () => {
-    const result = inScenario('coordinator-crash-undecided');
+    const result = runScenario('coordinator-crash-undecided');
     expect(result.end.records('coordinator').durable).toEqual([]);
     expect(result.metrics.marks.decided).toBeGreaterThan(0);
   });
 
   test('leaves no participant in doubt that can reach an informed peer', () => {
-    const result = inScenario('one-informed-cooperative');
+    const result = runScenario('one-informed-cooperative');
     expect(result.metrics.messagesByType.INQUIRE?.sent).toBe(6);
     expect(result.metrics.spans.inDoubt?.open).toBe(0);
   });
@@ -140,7 +140,7 @@ describe('AC4, non-triviality', () => {
   });
 
   test('does not apply when a node is down: abort may then follow unanimous yes votes', () => {
-    const result = inScenario('participant-crash-before-vote');
+    const result = runScenario('participant-crash-before-vote');
     expect(result.properties.map(({ name }) => name)).not.toContain(nonTriviality.name);
   });
 });

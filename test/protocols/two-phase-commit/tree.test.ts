@@ -18,7 +18,7 @@ function depthOf(participants: number, fanOut: number): number {
   return depth;
 }
 
-function faultless(
+function runFaultFree(
   participants: number,
   fanOut: number,
   { d = 10, w = 5, votes = 'yes' as 'yes' | 'one-no', trace = false } = {},
@@ -31,7 +31,7 @@ function faultless(
 describe('a commit without faults', () => {
   test.each(fanOuts)('costs what the formulas say, fan-out %i', (fanOut) => {
     for (let n = 1; n <= 10; n++) {
-      const result = faultless(n, fanOut);
+      const result = runFaultFree(n, fanOut);
       const { messages, messagesByType, writes, nodes } = result.metrics;
       const at = { N: n, S: n + 1 };
       expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
@@ -47,7 +47,7 @@ describe('a commit without faults', () => {
 
   test('equals the published rows', () => {
     for (const { n, messages, forcedWrites } of tree.rows) {
-      const { metrics } = faultless(n, 2);
+      const { metrics } = runFaultFree(n, 2);
       expect([metrics.messages.sent, metrics.writes.forced]).toEqual([messages, forcedWrites]);
     }
   });
@@ -56,12 +56,14 @@ describe('a commit without faults', () => {
     const { coordinator, participant } = { coordinator: 2, participant: 3 };
     for (let n = 1; n <= 10; n++) {
       const depth = depthOf(n, fanOut);
-      const result = faultless(n, fanOut, { d: 1, w: 0, trace: true });
-      const decidedAt = (of: RegExp): number[] =>
+      const result = runFaultFree(n, fanOut, { d: 1, w: 0, trace: true });
+      const decidedAt = (namePattern: RegExp): number[] =>
         result.trace.flatMap(({ atUs = 0, effects }) =>
           effects.some(
             (effect) =>
-              effect.type === 'mark' && effect.name === 'decided' && of.test(effect.process),
+              effect.type === 'mark' &&
+              effect.name === 'decided' &&
+              namePattern.test(effect.process),
           )
             ? [atUs / 1000]
             : [],
@@ -78,7 +80,7 @@ describe('a commit without faults', () => {
       [7, 2],
     ] as const) {
       const depth = depthOf(n, fanOut);
-      const { metrics } = faultless(n, fanOut, { d: 7, w: 11 });
+      const { metrics } = runFaultFree(n, fanOut, { d: 7, w: 11 });
       expect(metrics.operations.latency.maxMs).toBe(2 * depth * 7 + (depth + 1) * 11);
     }
   });
@@ -91,7 +93,7 @@ test.each(['yes', 'one-no'] as const)(
       const settings = { latency: constant(10), forceLatency: constant(5), think: constant(0) };
       const parameters = { participants: n, votes } as const;
       const star = run(twoPhaseCommit, { seed: 1, parameters, ...settings }).metrics;
-      const { metrics } = faultless(n, n, { votes });
+      const { metrics } = runFaultFree(n, n, { votes });
       expect(metrics.messagesByType).toEqual(star.messagesByType);
       expect(metrics.writes).toEqual(star.writes);
       expect(metrics.operations.latency).toEqual(star.operations.latency);

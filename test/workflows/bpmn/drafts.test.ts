@@ -29,9 +29,10 @@ test('a file that names no engine is not a draft', async () => {
 });
 
 test('in a draft, an event without an incoming flow may be meant as a start event', async () => {
-  const withTask = (task: string) => found(forCamunda(task, wait(), flows('s>bill>e', 'paid>e')));
-  expect(await withTask(tasks('bill'))).toEqual(['warning disconnected: paid']);
-  expect(await withTask(implemented)).toEqual(['error disconnected: paid']);
+  const findingsWithTask = (task: string) =>
+    found(forCamunda(task, wait(), flows('s>bill>e', 'paid>e')));
+  expect(await findingsWithTask(tasks('bill'))).toEqual(['warning disconnected: paid']);
+  expect(await findingsWithTask(implemented)).toEqual(['error disconnected: paid']);
 });
 
 test('a pool without a start event is started by its first message, and does not wait for it', async () => {

@@ -4,7 +4,7 @@ import { readBpmn } from '../../../src/workflows/index.ts';
 import { compensable } from './sagas.ts';
 import { definitions, event, flows, found, node, processOf, tasks } from './xml.ts';
 
-const catching = (task: string, next: string, error = ''): string =>
+const errorBoundary = (task: string, next: string, error = ''): string =>
   event(
     'boundaryEvent',
     `${task}-error`,
@@ -40,20 +40,22 @@ test.each([
   ],
   ['a called process', node('callActivity', 'pay', '', 'calledElement="called"')],
 ])('an error that %s raises needs a handler for its code', async (_, task) => {
-  const called = `<process id="called">${node('startEvent', 'in')}${event('endEvent', 'out', 'error', '', 'errorRef="declined"')}${flows('in>out')}</process>`;
+  const calledProcess = `<process id="called">${node('startEvent', 'in')}${event('endEvent', 'out', 'error', '', 'errorRef="declined"')}${flows('in>out')}</process>`;
   const errorsWith = async (handler: string) =>
     (
       await found(
         withErrors(processOf(task, flows('s>pay>e'), handler)).replace(
           '</process>',
-          `</process>${called}`,
+          `</process>${calledProcess}`,
         ),
       )
     ).filter((one) => one.startsWith('error'));
   expect(await errorsWith('')).toEqual(['error uncaught-error: pay']);
-  expect(await errorsWith(catching('pay', 'e', 'other'))).toEqual(['error uncaught-error: pay']);
-  expect(await errorsWith(catching('pay', 'e', 'declined'))).toEqual([]);
-  expect(await errorsWith(catching('pay', 'e'))).toEqual([]);
+  expect(await errorsWith(errorBoundary('pay', 'e', 'other'))).toEqual([
+    'error uncaught-error: pay',
+  ]);
+  expect(await errorsWith(errorBoundary('pay', 'e', 'declined'))).toEqual([]);
+  expect(await errorsWith(errorBoundary('pay', 'e'))).toEqual([]);
 });
 
 test('the one task without the error boundary event that the others share is reported', async () => {
@@ -62,7 +64,7 @@ test('the one task without the error boundary event that the others share is rep
       processOf(
         tasks('a', 'b', 'c', 'd', 'report'),
         flows('s>a>b>c>d>e', 'report>e'),
-        ...caught.map((one) => catching(one, 'report', error)),
+        ...caught.map((one) => errorBoundary(one, 'report', error)),
       ),
     );
   expect(await found(process(['a', 'b', 'd']))).toEqual(['error missing-catch: c']);
@@ -78,15 +80,15 @@ test('an error path that ends without the compensation of another path is report
       tasks('pay', 'ship'),
       event('endEvent', 'undo', 'compensate'),
       flows('s>book>pay>ship>e'),
-      catching('pay', 'undo'),
+      errorBoundary('pay', 'undo'),
       afterShip,
     );
-  expect(await found(process(catching('ship', 'e')))).toEqual([
+  expect(await found(process(errorBoundary('ship', 'e')))).toEqual([
     'error missing-compensation: ship-error',
   ]);
-  expect(await found(process(catching('ship', 'undo')))).toEqual([]);
+  expect(await found(process(errorBoundary('ship', 'undo')))).toEqual([]);
   expect(
-    await found(process(catching('ship', 'courier') + tasks('courier') + flows('courier>e'))),
+    await found(process(errorBoundary('ship', 'courier') + tasks('courier') + flows('courier>e'))),
   ).toEqual(['warning missing-compensation: ship-error']);
 });
 

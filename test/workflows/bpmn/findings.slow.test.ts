@@ -5,7 +5,17 @@ import { check } from '../../../src/index.ts';
 import { bpmnFindings, bpmnModel, readBpmn } from '../../../src/workflows/index.ts';
 import { hasSharedData, sharedPath } from '../../prerequisites.ts';
 import { compensable, eventHandler, parallel } from './sagas.ts';
-import { answerOf, definitions, event, flow, flows, found, node, processOf, tasks } from './xml.ts';
+import {
+  analyseBpmn,
+  definitions,
+  event,
+  flow,
+  flows,
+  found,
+  node,
+  processOf,
+  tasks,
+} from './xml.ts';
 
 const folder = new URL('cases/', import.meta.url);
 const caseOf = (name: string): string => readFileSync(new URL(`${name}.bpmn`, folder), 'utf8');
@@ -65,7 +75,7 @@ test.each([
 
 test('a finding has its line, its cause and a counterexample', async () => {
   const text = diamond('exclusive', 'parallel');
-  const [finding] = (await answerOf(text)).findings;
+  const [finding] = (await analyseBpmn(text)).findings;
   expect(text.split('\n')[(finding?.location?.line ?? 0) - 1]).toContain('id="join"');
   expect(finding).toMatchObject({
     states: ['join', 'split'],
@@ -109,10 +119,10 @@ test('non-interrupting events may share a path with each other, but not with the
   const reminders = ['x', 'y'].map((id) =>
     event('boundaryEvent', id, 'timer', 'attachedToRef="a" cancelActivity="false"'),
   );
-  const leading = (...chains: readonly string[]) =>
+  const withReminders = (...chains: readonly string[]) =>
     processOf(tasks('a', 'b', 'remind'), ...reminders, flows('s>a>b>e', 'x>remind', ...chains));
-  expect(await found(leading('y>remind'))).toEqual([]);
-  expect((await answerOf(leading('y>b'))).findings).toMatchObject([
+  expect(await found(withReminders('y>remind'))).toEqual([]);
+  expect((await analyseBpmn(withReminders('y>b'))).findings).toMatchObject([
     { rule: 'missing-join', states: ['b', 'a'] },
   ]);
 });
@@ -130,7 +140,7 @@ test('a loop that starts a branch in each round has no missing join', async () =
 
 describe('a wait for a message from outside', () => {
   const wait = node('receiveTask', 'wait');
-  const beside = (first: string, last: string) =>
+  const inParallel = (first: string, last: string) =>
     processOf(
       wait,
       node('parallelGateway', 'fork'),
@@ -141,14 +151,14 @@ describe('a wait for a message from outside', () => {
   const terminate = event('endEvent', 'stop', 'terminate');
 
   test('is ended by a timer in another branch that terminates the process', async () => {
-    expect(await found(beside('timer', terminate))).toEqual([]);
-    expect(await found(beside('timer', node('endEvent', 'stop')))).toEqual([
+    expect(await found(inParallel('timer', terminate))).toEqual([]);
+    expect(await found(inParallel('timer', node('endEvent', 'stop')))).toEqual([
       'error unbounded-wait: wait',
     ]);
   });
 
   test('is not ended by another message, which may not come either', async () => {
-    expect(await found(beside('message', terminate))).toContain('error unbounded-wait: wait');
+    expect(await found(inParallel('message', terminate))).toContain('error unbounded-wait: wait');
   });
 
   test('is a warning in a process that is not executable', async () => {
@@ -184,12 +194,12 @@ describe('two pools', () => {
   });
 
   test('that both decide may decide alike, which is only a note', async () => {
-    const deciding =
+    const decidingBuyer =
       buyer +
       node('exclusiveGateway', 'known') +
       tasks('skip') +
       flows('s>order>known>wait', 'known>skip');
-    expect(await found(pools(deciding, seller, ...messages))).toEqual(['note deadlock: wait']);
+    expect(await found(pools(decidingBuyer, seller, ...messages))).toEqual(['note deadlock: wait']);
   });
 
   test('deadlock if each waits for the other', async () => {
@@ -199,28 +209,28 @@ describe('two pools', () => {
       ...messages,
       'pay>paid',
     );
-    expect((await answerOf(text)).findings).toMatchObject([
+    expect((await analyseBpmn(text)).findings).toMatchObject([
       { rule: 'deadlock', states: ['wait', 'paid'] },
     ]);
   });
 });
 
 describe('compensation', () => {
-  const undone = (id: string): string =>
+  const compensableTask = (id: string): string =>
     `${tasks(id)}${event('boundaryEvent', `on-${id}`, 'compensate', `attachedToRef="${id}"`)}${node('task', `undo-${id}`, '', 'isForCompensation="true"')}<association id="to-${id}" sourceRef="on-${id}" targetRef="undo-${id}"/>`;
-  const saga = (ofThrow: string): string =>
+  const saga = (throwAttributes: string): string =>
     processOf(
-      undone('a'),
-      undone('b'),
-      undone('c'),
+      compensableTask('a'),
+      compensableTask('b'),
+      compensableTask('c'),
       event('boundaryEvent', 'failed', 'error', 'attachedToRef="c"'),
-      event('intermediateThrowEvent', 'undo', 'compensate', '', ofThrow),
+      event('intermediateThrowEvent', 'undo', 'compensate', '', throwAttributes),
       event('endEvent', 'fail', 'error'),
       flows('s>a>b>c>e', 'failed>undo>fail'),
     );
 
   test('runs in reverse order, and the last step needs none', async () => {
-    const { findings } = await answerOf(saga(''));
+    const { findings } = await analyseBpmn(saga(''));
     expect(findings.map(({ severity }) => severity)).toEqual(['note']);
     expect(findings[0]?.story.filter((one) => one.includes('compensates'))).toEqual([
       'undo-b compensates b',
@@ -253,7 +263,7 @@ describe('compensation', () => {
   test('happens before a cancelled transaction is left', async () => {
     const inside =
       node('startEvent', 'in') +
-      undone('a') +
+      compensableTask('a') +
       event('endEvent', 'cancel', 'cancel') +
       flows('in>a>cancel');
     const text = processOf(
@@ -262,7 +272,7 @@ describe('compensation', () => {
       event('endEvent', 'fail', 'error'),
       flows('s>t', 'cancelled>fail'),
     ).replace(node('endEvent', 'e'), '');
-    const { findings } = await answerOf(text);
+    const { findings } = await analyseBpmn(text);
     expect(findings.map(({ rule }) => rule)).toEqual(['uncaught-error']);
     expect(findings[0]?.story).toContain('undo-a compensates a');
   });
@@ -276,7 +286,7 @@ describe('size', () => {
       tasks(`a${i}`, `b${i}`) +
       flows(`fork>x${i}>a${i}>m${i}>join`, `x${i}>b${i}>m${i}`);
     const all = Array.from({ length: 40 }, (_, i) => branch(i));
-    const answer = await answerOf(
+    const result = await analyseBpmn(
       processOf(
         node('parallelGateway', 'fork'),
         node('parallelGateway', 'join'),
@@ -284,11 +294,11 @@ describe('size', () => {
         flows('s>fork', 'join>e'),
       ),
     );
-    expect(answer).toMatchObject({
+    expect(result).toMatchObject({
       isComplete: true,
       findings: [{ rule: 'deadlock', states: ['m25', 'x25'] }],
     });
-    expect(answer.distinct).toBeLessThan(500);
+    expect(result.distinct).toBeLessThan(500);
   });
 
   test.each([
@@ -315,7 +325,7 @@ describe('size', () => {
       last === 'error'
         ? flows('join>e')
         : node('exclusiveGateway', 'x') + flows('join>x>e', 'x>stop');
-    const answer = await answerOf(
+    const result = await analyseBpmn(
       processOf(
         node('parallelGateway', 'fork'),
         node('parallelGateway', 'join'),
@@ -325,9 +335,9 @@ describe('size', () => {
         flows('s>fork'),
       ),
     );
-    expect(answer.isComplete).toBe(true);
-    expect(answer.findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
-    expect(answer.distinct).toBeLessThan(2000);
+    expect(result.isComplete).toBe(true);
+    expect(result.findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
+    expect(result.distinct).toBeLessThan(2000);
   });
 
   test.each([true, false])(
@@ -337,7 +347,7 @@ describe('size', () => {
         { length: 40 },
         (_, i) => compensable(`t${i}`) + flows(`fork>t${i}>join`),
       );
-      const { findings, isComplete } = await answerOf(
+      const { findings, isComplete } = await analyseBpmn(
         processOf(parallel('s', 'e'), ...branches, eventHandler('error', compensates)),
       );
       const leaks = findings.filter(({ rule }) => rule === 'missing-compensation');
@@ -385,7 +395,7 @@ test.runIf(hasSharedData('workflows/miwg'))(
 );
 
 test.runIf(hasSharedData('workflows/public'))('a trip saga cancels what was booked', async () => {
-  const { findings, undoing, isComplete } = await answerOf(
+  const { findings, undoing, isComplete } = await analyseBpmn(
     readFileSync(sharedPath('workflows/public/10-trip-saga.bpmn'), 'utf8'),
   );
   expect([findings, isComplete]).toEqual([[], true]);

@@ -46,7 +46,7 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
   const [partners, messages]: [string[], string[]] = [[], []];
   let count = 0;
   const id = (prefix: string): string => `${prefix}${count++}`;
-  const when = (from: string, to: string): string => {
+  const conditionalFlow = (from: string, to: string): string => {
     variables.push(`v${variables.length}`);
     return flow(from, to, `\${environment.variables.${variables.at(-1)}}`);
   };
@@ -61,14 +61,14 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
     const name = id(prefix);
     return { xml: node(type, name, content), first: name, last: name };
   };
-  const scope = (name: string, body: Fragment, more = ''): string =>
+  const scope = (name: string, body: Fragment, extraAttributes = ''): string =>
     node(
       'subProcess',
       name,
       node('startEvent', `${name}s`) +
         node('endEvent', `${name}e`) +
         body.xml +
-        more +
+        extraAttributes +
         flows(`${name}s>${body.first}`, `${body.last}>${name}e`),
     );
 
@@ -78,9 +78,9 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
     used.add(block);
     const [a, b] = [fragment(depth - 1), fragment(Math.floor(random() * depth))];
     const [x, y, z] = [id('n'), id('n'), id('n')];
-    const both = a.xml + b.xml;
+    const bothXml = a.xml + b.xml;
     const between = (xml: string, first = x, last = y): Fragment => ({
-      xml: both + xml,
+      xml: bothXml + xml,
       first,
       last,
     });
@@ -93,7 +93,7 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
         gateway('exclusive', `${x}g`, `default="${x}g-${after}"`) +
         event('endEvent', `${x}x`, trigger, '', attributes) +
         node('task', after) +
-        when(`${x}g`, `${x}x`) +
+        conditionalFlow(`${x}g`, `${x}x`) +
         flows(`${a.last}>${x}g>${after}`);
       return scope(x, { xml, first: a.first, last: after });
     };
@@ -104,7 +104,7 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
         return between(
           gateway(block, x, `default="${x}-${b.first}"`) +
             gateway(block, y) +
-            when(x, a.first) +
+            conditionalFlow(x, a.first) +
             flow(x, b.first) +
             merged,
         );
@@ -121,8 +121,8 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
           split +
             gateway('inclusive', y) +
             node('task', `t${z}`) +
-            when(x, a.first) +
-            when(x, b.first) +
+            conditionalFlow(x, a.first) +
+            conditionalFlow(x, b.first) +
             flows(`${x}>t${z}>${y}`) +
             merged,
         );
@@ -233,22 +233,25 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
         };
       }
       case 'saga': {
-        const undo =
+        const compensation =
           event('boundaryEvent', z, 'compensate', `attachedToRef="${x}"`) +
           node('task', `${z}u`, '', 'isForCompensation="true"') +
           `<association id="${z}a" sourceRef="${z}" targetRef="${z}u"/>`;
         const last =
           random() < 0.5 ? event('intermediateThrowEvent', y, 'compensate') : node('task', y);
         return between(
-          node('task', x) + undo + last + flows(`${x}>${a.first}`, `${a.last}>${y}>${b.first}`),
+          node('task', x) +
+            compensation +
+            last +
+            flows(`${x}>${a.first}`, `${a.last}>${y}>${b.first}`),
           x,
           b.last,
         );
       }
       case 'request': {
-        const refusal = random() < 0.3 ? node('endEvent', `${z}n`) + flow(`${z}g`, `${z}n`) : '';
+        const rejection = random() < 0.3 ? node('endEvent', `${z}n`) + flow(`${z}g`, `${z}n`) : '';
         partners.push(
-          `<process id="${z}p">${event('startEvent', z, 'message')}${node('exclusiveGateway', `${z}g`)}${event('endEvent', `${z}e`, 'message')}${flows(`${z}>${z}g>${z}e`)}${refusal}</process>`,
+          `<process id="${z}p">${event('startEvent', z, 'message')}${node('exclusiveGateway', `${z}g`)}${event('endEvent', `${z}e`, 'message')}${flows(`${z}>${z}g>${z}e`)}${rejection}</process>`,
         );
         messages.push(`${x}>${z}`, `${z}e>${y}`);
         return between(

@@ -7,7 +7,7 @@ import { bpmnFindings, bpmnModel, readBpmn } from '../../../src/workflows/index.
 import { deterministicBlocks, generated } from './generated.ts';
 
 /** The tasks that the engine completes, in order. */
-async function executed(
+async function runEngine(
   source: string,
   variables: Readonly<Record<string, boolean>>,
 ): Promise<readonly string[]> {
@@ -24,7 +24,7 @@ async function executed(
 }
 
 /** Every order in which the model completes tasks, on a path to its end. */
-async function modelled(source: string): Promise<ReadonlySet<string>> {
+async function modelOrders(source: string): Promise<ReadonlySet<string>> {
   const model = bpmnModel(await readBpmn(source, 'generated.bpmn'));
   const orders = new Set<string>();
   const seen = new Set<string>();
@@ -56,7 +56,7 @@ const forEngine = (text: string): string =>
   );
 
 /** Seeds on which the engine departs from the specification, which decides. */
-const departures: Readonly<Record<number, string>> = {
+const knownDeviations: Readonly<Record<number, string>> = {
   8: 'an error that an inner boundary event has caught also triggers the outer one',
   34: 'a parallel join with a token on each flow never fires',
   42: 'a token that reaches a link event is lost',
@@ -76,15 +76,15 @@ test('every execution of the engine is a path of the model, and the model has no
       const data = Object.fromEntries(
         variables.map((name, index) => [name, ((bits >> index) & 1) === 1]),
       );
-      orders.push((await executed(forEngine(text), data)).join(' '));
+      orders.push((await runEngine(forEngine(text), data)).join(' '));
     }
-    const allowed = await modelled(text);
+    const allowed = await modelOrders(text);
     const agrees =
       orders.every((order) => allowed.has(order)) &&
       `${outcomes(allowed)}` === `${outcomes(orders)}`;
     if (agrees) for (const block of used) agreed.add(block);
     else disagreeing.push(String(seed));
   }
-  expect(disagreeing).toEqual(Object.keys(departures));
+  expect(disagreeing).toEqual(Object.keys(knownDeviations));
   expect([...agreed].sort()).toEqual([...deterministicBlocks].sort());
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { isUserError } from '../../../src/index.ts';
 import { bpmnPicture } from '../../../src/workflows/bpmn/picture.ts';
 import { bpmnFindings, isBpmn, readBpmn } from '../../../src/workflows/index.ts';
-import { answerOf, event, flows, found, node, processOf, tasks } from './xml.ts';
+import { analyseBpmn, event, flows, found, node, processOf, tasks } from './xml.ts';
 
 const stuck = processOf(
   node('exclusiveGateway', 'split'),
@@ -121,18 +121,18 @@ test('any elements with any connections are analysed or rejected, and never cras
   await fc.assert(
     fc.asyncProperty(model, async ([elements, chains]) => {
       const parts = elements.map(([kind, definition, host, flag], index) => {
-        const own = 'abcdfg'[index] as string;
+        const elementId = 'abcdfg'[index] as string;
         const attributes = `attachedToRef="${host}" cancelActivity="${flag}" triggeredByEvent="${flag && kind === 'subProcess'}"`;
         const inner =
-          event('startEvent', `${own}1`, definition ?? 'message') +
-          event('endEvent', `${own}2`, 'error') +
-          flows(`${own}1>${own}2`);
-        if (kind === 'subProcess') return node(kind, own, inner, attributes);
+          event('startEvent', `${elementId}1`, definition ?? 'message') +
+          event('endEvent', `${elementId}2`, 'error') +
+          flows(`${elementId}1>${elementId}2`);
+        if (kind === 'subProcess') return node(kind, elementId, inner, attributes);
         return definition !== null && kind.endsWith('Event')
-          ? event(kind, own, definition, attributes)
-          : node(kind, own, '', attributes);
+          ? event(kind, elementId, definition, attributes)
+          : node(kind, elementId, '', attributes);
       });
-      await answerOf(processOf(...parts, flows('s>a', ...chains))).then(
+      await analyseBpmn(processOf(...parts, flows('s>a', ...chains))).then(
         () => analysed++,
         (error: unknown) => expect(isUserError(error) || error).toBe(true),
       );

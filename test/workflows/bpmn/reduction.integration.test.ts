@@ -39,15 +39,15 @@ test('the reduced search has the findings of the full one, in fewer states', asy
         ? generated(seed, ['parallel', 'loop', 'loop', 'abort'], 0.3)
         : generated(seed, mixes[seed % 4] ?? [], seed % 3 === 0 ? 0.1 : 0.001);
     const net = netOf((await readBpmn(text, 'generated.bpmn')).graph.processes);
-    const searched = (isReduced: boolean) =>
+    const runSearch = (isReduced: boolean) =>
       search([net], {
         maxStates: 2000,
         shouldContinue: () => true,
         isReduced,
       });
-    const full = searched(false);
+    const full = runSearch(false);
     if (!full.isComplete) continue;
-    const reduced = searched(true);
+    const reduced = runSearch(true);
     const summary = ({ findings }: typeof full) =>
       findings
         .map(({ rule, ids }) => `${rule} ${rule === 'missing-compensation' ? ids : ids?.[0]}`)

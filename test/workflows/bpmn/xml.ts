@@ -13,8 +13,8 @@ export const event = (
   id: string,
   trigger: string,
   attributes = '',
-  ofTrigger = '',
-): string => node(type, id, `<${trigger}EventDefinition ${ofTrigger}/>`, attributes);
+  triggerContent = '',
+): string => node(type, id, `<${trigger}EventDefinition ${triggerContent}/>`, attributes);
 
 export const tasks = (...ids: readonly string[]): string =>
   ids.map((id) => node('task', id)).join('');
@@ -39,10 +39,10 @@ export const processOf = (...parts: readonly string[]): string =>
     `<process id="p" isExecutable="true">\n${node('startEvent', 's')}${node('endEvent', 'e')}${parts.join('')}</process>`,
   );
 
-export const answerOf = async (text: string) => bpmnFindings(await readBpmn(text, 'test.bpmn'));
+export const analyseBpmn = async (text: string) => bpmnFindings(await readBpmn(text, 'test.bpmn'));
 
 /** `error deadlock: join` */
 export const found = async (text: string): Promise<readonly string[]> =>
-  (await answerOf(text)).findings
+  (await analyseBpmn(text)).findings
     .map(({ severity, rule, states }) => `${severity} ${rule}: ${states[0]}`)
     .sort();

@@ -22,7 +22,7 @@ export interface Machine {
 }
 
 const timeouts = ['TimeoutSeconds', 'HeartbeatSeconds'].flatMap((one) => [one, `${one}Path`]);
-const undoVerb =
+const compensationVerb =
   /cancel(?!l?ed)|refund|release|unlock|roll.?back|revert|undo|compensat|clean.?up|cleaner|tear.?down|delete|terminate/i;
 
 const partsOf = ({ Branches, Iterator, ItemProcessor }: State): Machine[] =>
@@ -33,10 +33,10 @@ const machinesOf = (machine: Machine): Machine[] => [
   ...Object.values(machine.States).flatMap(partsOf).flatMap(machinesOf),
 ];
 
-const regular = ({ Next, Default, Choices = [] }: State): string[] =>
+const normalSuccessors = ({ Next, Default, Choices = [] }: State): string[] =>
   [Next, Default, ...Choices.map((one) => one.Next)].filter((one) => one !== undefined);
 const handlers = ({ Catch = [] }: State): string[] => Catch.map(({ Next }) => Next);
-const targets = (state: State): string[] => [...regular(state), ...handlers(state)];
+const targets = (state: State): string[] => [...normalSuccessors(state), ...handlers(state)];
 
 const after = ({ States }: Machine, from: readonly string[], next = targets): Set<string> =>
   reachable(from, (name) => next(States[name] as State));
@@ -61,7 +61,7 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
       place: unbounded.map(([name]) => name),
     };
   for (const [index, machine] of machinesOf(original).entries()) {
-    const normal = after(machine, [machine.StartAt], regular);
+    const normal = after(machine, [machine.StartAt], normalSuccessors);
     const stateOf = (name: string) => machine.States[name] as State;
     const isTask = (name: string): boolean => /Task|Parallel|Map/.test(stateOf(name).Type);
     const tasksBefore = (name: string): string[] =>
@@ -74,13 +74,15 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
         );
       const objects = object(name, 'delete|terminate|release');
       return tasksBefore(name).filter((one) =>
-        object(one, 'create|run|acquire').some((thing) => objects.includes(thing)),
+        object(one, 'create|run|acquire').some((resource) => objects.includes(resource)),
       );
     };
     const isCompensation = (name: string): boolean =>
       stateOf(name).Type === 'Task' &&
       (creators(name).length > 0 ||
-        (!normal.has(name) && undoVerb.test(name) && !/notif|fail$|failed$|mail/i.test(name)));
+        (!normal.has(name) &&
+          compensationVerb.test(name) &&
+          !/notif|fail$|failed$|mail/i.test(name)));
     const changed = (change: (copy: Machine) => void): string => {
       const copy = structuredClone(original);
       change(machinesOf(copy)[index] as Machine);
@@ -99,11 +101,12 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
           place: [name],
         };
       if (handlers(state).length > 0) {
-        const handling = [...after(machine, handlers(state), regular)];
+        const handlerStates = [...after(machine, handlers(state), normalSuccessors)];
         const lost = Object.keys(machine.States).filter(
           (one) => !after(withoutCatch(structuredClone(machine), name), [machine.StartAt]).has(one),
         );
-        const skipsCompensation = !handling.includes(name) && handling.some(isCompensation);
+        const skipsCompensation =
+          !handlerStates.includes(name) && handlerStates.some(isCompensation);
         yield {
           kind: 'ASL: Catch removed',
           element: name,
@@ -111,7 +114,7 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
           isDefect:
             lost.length > 0 ||
             skipsCompensation ||
-            handling.some((one) => isTask(one) && !normal.has(one)),
+            handlerStates.some((one) => isTask(one) && !normal.has(one)),
           place: [name, ...lost],
         };
         if (lost.length > 0)
@@ -127,7 +130,7 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
           };
       }
       if (isCompensation(name)) {
-        const words = wordsOf(name).filter((word) => !undoVerb.test(word));
+        const words = wordsOf(name).filter((word) => !compensationVerb.test(word));
         yield {
           kind: 'ASL: compensation removed',
           element: name,
@@ -158,6 +161,7 @@ function withoutState(machine: Machine, name: string): void {
       if (link.Next === name) link.Next = successor;
     if (state.Default === name) state.Default = successor;
   }
-  const kept = after(machine, [machine.StartAt]);
-  for (const one of Object.keys(machine.States)) if (!kept.has(one)) delete machine.States[one];
+  const stillReachable = after(machine, [machine.StartAt]);
+  for (const one of Object.keys(machine.States))
+    if (!stillReachable.has(one)) delete machine.States[one];
 }

@@ -5,8 +5,8 @@ import { type Mutant, reachable } from './mutant.ts';
 
 const moddle = new BpmnModdle();
 
-const inside = (scope: Element): Element[] =>
-  (scope.flowElements ?? []).flatMap((one) => [one, ...inside(one)]);
+const descendants = (scope: Element): Element[] =>
+  (scope.flowElements ?? []).flatMap((one) => [one, ...descendants(one)]);
 
 const triggerOf = ({ eventDefinitions: [first] = [] }: Element): string | undefined =>
   first && typeOf(first).replace('EventDefinition', '');
@@ -29,29 +29,30 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
   const roots = ((await moddle.fromXML(text)).rootElement as Element).rootElements ?? [];
   const messageFlows = roots.flatMap((one) => one.messageFlows ?? []);
   for (const process of roots.filter((one) => typeOf(one) === 'Process')) {
-    const all = inside(process);
+    const all = descendants(process);
     const flows = all.filter((one) => typeOf(one) === 'SequenceFlow');
-    const into = (node: Element) => flows.filter(({ targetRef }) => targetRef === node);
-    const outOf = (node: Element) => flows.filter(({ sourceRef }) => sourceRef === node);
+    const incoming = (node: Element) => flows.filter(({ targetRef }) => targetRef === node);
+    const outgoing = (node: Element) => flows.filter(({ sourceRef }) => sourceRef === node);
     const boundaries = (node: Element) => all.filter(({ attachedToRef }) => attachedToRef === node);
-    const successors = (node: Element) => outOf(node).map(({ targetRef }) => targetRef as Element);
+    const successors = (node: Element) =>
+      outgoing(node).map(({ targetRef }) => targetRef as Element);
     const next = (node: Element) => [...successors(node), ...boundaries(node)];
-    const without = (nodes: Iterable<Element>): string =>
+    const removeNodes = (nodes: Iterable<Element>): string =>
       [...nodes]
-        .flatMap((node) => [...into(node), ...outOf(node), node])
+        .flatMap((node) => [...incoming(node), ...outgoing(node), node])
         .reduce((rest, one) => rest.replace(patternOf(one), ''), text);
     /** The event, and what only it leads to. */
     const pathOf = (event: Element): Element[] => {
       const path = reachable([event], next);
       const entered = [...path].filter((node) =>
-        into(node).some(({ sourceRef }) => node !== event && !path.has(sourceRef as Element)),
+        incoming(node).some(({ sourceRef }) => node !== event && !path.has(sourceRef as Element)),
       );
       const kept = reachable(entered, (node) => next(node).filter((one) => one !== event));
       return [...path].filter((node) => !kept.has(node));
     };
     /** It synchronises whatever branches were taken. */
     const isInclusiveJoin = (node: Element): boolean =>
-      typeOf(node) === 'InclusiveGateway' && into(node).length > 1;
+      typeOf(node) === 'InclusiveGateway' && incoming(node).length > 1;
     const isFromOutside = (wait: Element): boolean =>
       !messageFlows.some(
         ({ sourceRef, targetRef }) =>
@@ -61,7 +62,7 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
       triggerOf(one) === 'Timer' && one.cancelActivity !== false && one.isInterrupting !== false;
     /** The events on a node, and on or in the scopes around it. */
     const eventsAround = (node: Element): Element[] =>
-      [node, process, ...all.filter((one) => inside(one).includes(node))].flatMap((scope) => [
+      [node, process, ...all.filter((one) => descendants(one).includes(node))].flatMap((scope) => [
         ...boundaries(scope),
         ...(scope.flowElements ?? [])
           .filter(({ triggeredByEvent }) => triggeredByEvent)
@@ -76,28 +77,28 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
       triggerOf(one) === 'Compensate' && /Throw|End/.test(typeOf(one));
 
     for (const node of all.filter(({ id }) => id !== undefined)) {
-      const mutant = (kind: string, changed: string, isDefect: boolean, place: Element[]) => ({
+      const mutant = (kind: string, changed: string, isDefect: boolean, location: Element[]) => ({
         kind: `BPMN: ${kind}`,
         element: node.name ?? node.id,
         text: changed,
         isDefect,
-        place: place.map(({ id }) => id),
+        place: location.map(({ id }) => id),
       });
       const [type, trigger, host] = [typeOf(node), triggerOf(node), node.attachedToRef];
-      const isJoin = into(node).length > 1;
+      const isJoin = incoming(node).length > 1;
       if (
         /^(Exclusive|Parallel|Inclusive)Gateway$/.test(type) &&
-        (isJoin || outOf(node).length > 1)
+        (isJoin || outgoing(node).length > 1)
       ) {
         const branches = successors(node).map((first) =>
           [...reachable([first], (one) => (isInclusiveJoin(one) ? [] : next(one)))].filter(
             (one) => !isInclusiveJoin(one),
           ),
         );
-        const meetAgain = branches.some((one, index) =>
+        const branchesRejoin = branches.some((one, index) =>
           branches.slice(index + 1).some((other) => one.some((shared) => other.includes(shared))),
         );
-        const hasConditions = outOf(node).some(({ conditionExpression }) =>
+        const hasConditions = outgoing(node).some(({ conditionExpression }) =>
           conditionExpression?.body?.trim(),
         );
         const to = type === 'ParallelGateway' ? 'exclusive' : 'parallel';
@@ -105,14 +106,16 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
           const other = tag.replace(/\w+Gateway/, `${to}Gateway`);
           return `<${other}${attributes.replace(/ default="[^"]*"/, '')}>${content}</${other}>`;
         });
-        yield mutant('gateway type changed', changed, isJoin || meetAgain || hasConditions, [node]);
+        yield mutant('gateway type changed', changed, isJoin || branchesRejoin || hasConditions, [
+          node,
+        ]);
       }
-      const gateway = into(node).find(
+      const gateway = incoming(node).find(
         ({ sourceRef }) => typeOf(sourceRef as Element) === 'EventBasedGateway',
       )?.sourceRef;
       const limited = host ?? gateway;
       if (isTimeout(node) && limited !== undefined) {
-        const waits = [limited, ...inside(limited)].filter((one) =>
+        const waits = [limited, ...descendants(limited)].filter((one) =>
           (typeOf(one) === 'EventBasedGateway' ? successors(one) : [one]).some(
             (event) => isWait(event) && isFromOutside(event),
           ),
@@ -121,14 +124,14 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
           (wait) => !eventsAround(wait).some((one) => one !== node && isTimeout(one)),
         );
         const kind = `timer removed${process.isExecutable === false ? ', process not executable' : ''}`;
-        yield mutant(kind, without(pathOf(node)), isDefect, waits);
+        yield mutant(kind, removeNodes(pathOf(node)), isDefect, waits);
       }
       if (trigger === 'Error' && host !== undefined) {
         const path = pathOf(node);
         const code = codeOf(node);
-        const takes = (handler: Element, thrown: string | undefined): boolean =>
+        const catches = (handler: Element, thrown: string | undefined): boolean =>
           triggerOf(handler) === 'Error' && [undefined, thrown].includes(codeOf(handler));
-        const throwing = inside(host).filter(
+        const throwing = descendants(host).filter(
           (one) => typeOf(one) === 'EndEvent' && triggerOf(one) === 'Error',
         );
         const raises = /bpmnError\(|errorEventDefinition/i.test(
@@ -136,27 +139,28 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
         );
         const isThrown = [...throwing, ...(raises ? [host] : [])].some((source) => {
           const thrown = source === host ? code : codeOf(source);
-          return !eventsAround(source).some((one) => one !== node && takes(one, thrown));
+          return !eventsAround(source).some((one) => one !== node && catches(one, thrown));
         });
-        const place = [host, ...throwing];
+        const location = [host, ...throwing];
         const ledToCompensation =
           [...reachable([node], next)].some(throwsCompensation) &&
           compensated.some((one) => one !== host);
         const isDefect = isThrown || ledToCompensation;
-        yield mutant('error boundary event removed', without([node]), isDefect || path.length > 1, [
-          ...place,
-          ...path,
-          ...successors(node),
-        ]);
+        yield mutant(
+          'error boundary event removed',
+          removeNodes([node]),
+          isDefect || path.length > 1,
+          [...location, ...path, ...successors(node)],
+        );
         if (path.length > 1)
-          yield mutant('error boundary event removed with its path', without(path), isDefect, [
-            ...place,
+          yield mutant('error boundary event removed with its path', removeNodes(path), isDefect, [
+            ...location,
             ...(ledToCompensation ? compensated : []),
           ]);
       }
       if (trigger === 'Compensate' && host !== undefined) {
         const handlers = all.filter(({ isForCompensation }) => isForCompensation);
-        yield mutant('compensation removed', without([node]), true, [host, ...handlers]);
+        yield mutant('compensation removed', removeNodes([node]), true, [host, ...handlers]);
       }
       if (throwsCompensation(node)) {
         const changed = text.replace(patternOf(node), (element) =>
@@ -165,7 +169,7 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
         // Another event that compensates everything, on the same path or in the same handler, does its work.
         const scope = [process, ...all].find(({ flowElements }) => flowElements?.includes(node));
         const isRedundant = [
-          ...(scope?.triggeredByEvent ? inside(scope) : reachable([node], next)),
+          ...(scope?.triggeredByEvent ? descendants(scope) : reachable([node], next)),
         ].some(
           (one) =>
             one !== node && throwsCompensation(one) && !one.eventDefinitions?.[0]?.activityRef,

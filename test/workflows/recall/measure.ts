@@ -30,11 +30,11 @@ export async function mutationOutcomes(files: readonly string[]): Promise<readon
       const before = await errorsOf(text);
       // Behind a deadlock or a missing join, a change can be a fix as well as a defect.
       if (before.some(({ rule }) => rule === 'deadlock' || rule === 'missing-join')) continue;
-      const known = new Set(before.map(keyOf));
+      const existingKeys = new Set(before.map(keyOf));
       for await (const { text: changed, place, ...mutant } of mutants) {
         const isFound = (await errorsOf(changed)).some(
           (error) =>
-            !known.has(keyOf(error)) &&
+            !existingKeys.has(keyOf(error)) &&
             (error.ids ?? error.states).some((one) => place.includes(one)),
         );
         outcomes.push({ ...mutant, file, isFound });
@@ -74,9 +74,9 @@ async function subjectsOf(file: string) {
 
 /** A Markdown table with a row for each kind of change. */
 export function recallTable(outcomes: readonly Outcome[]): string {
-  const row = (label: string, some: readonly Outcome[]): string => {
-    const defects = some.filter(({ isDefect }) => isDefect);
-    return `| ${label} | ${some.length} | ${defects.length} | ${defects.filter(({ isFound }) => isFound).length} |`;
+  const row = (label: string, subset: readonly Outcome[]): string => {
+    const defects = subset.filter(({ isDefect }) => isDefect);
+    return `| ${label} | ${subset.length} | ${defects.length} | ${defects.filter(({ isFound }) => isFound).length} |`;
   };
   const kinds = [...new Set(outcomes.map(({ kind }) => kind))].sort();
   return [

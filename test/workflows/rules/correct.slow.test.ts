@@ -14,7 +14,7 @@ import {
   parallel,
   read,
   refund,
-  retried,
+  retryOn,
   task,
 } from './definitions.ts';
 
@@ -131,7 +131,7 @@ describe('no error', () => {
           null,
           callback,
           { HeartbeatSeconds: 60 },
-          retried('States.HeartbeatTimeout'),
+          retryOn('States.HeartbeatTimeout'),
           caught('Done', 'Archived'),
         ),
         Done,
@@ -206,7 +206,7 @@ describe('no error', () => {
     [
       'a retried call with an idempotency key',
       machine({
-        ChargeCard: task(null, retried(), {
+        ChargeCard: task(null, retryOn(), {
           TimeoutSeconds: 5,
           Parameters: { 'IdempotencyKey.$': '$.id' },
         }),
@@ -215,7 +215,7 @@ describe('no error', () => {
     [
       'a retried read',
       machine({
-        ChargeLookup: task(null, api('dynamodb:getItem'), retried(), { TimeoutSeconds: 5 }),
+        ChargeLookup: task(null, api('dynamodb:getItem'), retryOn(), { TimeoutSeconds: 5 }),
       }),
     ],
   ])('%s', (_, definition) => {

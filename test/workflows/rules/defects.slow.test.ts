@@ -14,7 +14,7 @@ import {
   parallel,
   read,
   refund,
-  retried,
+  retryOn,
   task,
 } from './definitions.ts';
 
@@ -104,17 +104,17 @@ describe('one error, at the state to change, with mocks', () => {
     [
       'duplicate-effect',
       'ChargeCard',
-      machine({ ChargeCard: task(null, retried('Sandbox.Timedout')) }),
+      machine({ ChargeCard: task(null, retryOn('Sandbox.Timedout')) }),
     ],
     [
       'duplicate-effect',
       'ChargeCard',
-      machine({ ChargeCard: task(null, retried(), { TimeoutSecondsPath: '$.limit' }) }),
+      machine({ ChargeCard: task(null, retryOn(), { TimeoutSecondsPath: '$.limit' }) }),
     ],
     [
       'duplicate-effect',
       'PayOut',
-      machine({ PayOut: task(null, callback, retried(), { HeartbeatSeconds: 60 }) }),
+      machine({ PayOut: task(null, callback, retryOn(), { HeartbeatSeconds: 60 }) }),
     ],
     [
       'duplicate-effect',
@@ -122,7 +122,7 @@ describe('one error, at the state to change, with mocks', () => {
       machine({
         Order: parallel([{ DepositFunds: task('Ship'), Ship: task(null) }], {
           End: true,
-          ...retried(),
+          ...retryOn(),
         }),
       }),
     ],
@@ -135,7 +135,7 @@ describe('one error, at the state to change, with mocks', () => {
           ItemsPath: '$.orders',
           ItemProcessor: machine({ ChargeCard: task(null) }),
           End: true,
-          ...retried(),
+          ...retryOn(),
         },
       }),
     ],
@@ -334,7 +334,7 @@ test('the mocks of a finding make the executor charge twice', () => {
   const definition = machine({
     Order: parallel([{ ChargeCard: task('Ship'), Ship: task(null, { InputPath: '$.order' }) }], {
       End: true,
-      ...retried(),
+      ...retryOn(),
     }),
   });
   const { mocks = null, input = null } =

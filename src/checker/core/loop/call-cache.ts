@@ -20,20 +20,20 @@ export function prepareCache(): void {
 }
 
 /** The result of a table function, from the cache or from the host. */
-export function cachedCall(which: number, argument: number): number {
-  const at = cache + cacheHomeSlot(which, argument) * cacheEntryWords;
-  if (load(at) === which && load(at + 1) === argument && load(at + 3) >= lastStamp)
+export function cachedCall(functionId: number, argument: number): number {
+  const at = cache + cacheHomeSlot(functionId, argument) * cacheEntryWords;
+  if (load(at) === functionId && load(at + 1) === argument && load(at + 3) >= lastStamp)
     return load(at + 2);
-  return callOnMiss(which, argument);
+  return callOnMiss(functionId, argument);
 }
 
-function callOnMiss(which: number, argument: number): number {
-  const at = cacheSlotOf(which, argument);
+function callOnMiss(functionId: number, argument: number): number {
+  const at = cacheSlotOf(functionId, argument);
   if (load(at) !== 0 && load(at + 3) >= lastStamp) return load(at + 2);
   beforeHostCall();
-  const value = compute(which, argument);
+  const value = compute(functionId, argument);
   if (cacheEntries * 3 > cacheMask) growCache();
-  cachePut(which, argument, value, firstStamp - cacheEntries);
+  cachePut(functionId, argument, value, firstStamp - cacheEntries);
   cacheEntries++;
   return value;
 }
@@ -41,34 +41,39 @@ function callOnMiss(which: number, argument: number): number {
 function growCache(): void {
   pause();
   const before = cache;
-  const places = cacheMask + 1;
-  cache = allocate(places * 2 * cacheEntryWords);
-  cacheMask = places * 2 - 1;
-  for (let old = before; old < before + places * cacheEntryWords; old += cacheEntryWords)
-    if (load(old) !== 0) cachePut(load(old), load(old + 1), load(old + 2), load(old + 3));
-  release(before, places * cacheEntryWords);
+  const slotCount = cacheMask + 1;
+  cache = allocate(slotCount * 2 * cacheEntryWords);
+  cacheMask = slotCount * 2 - 1;
+  for (
+    let oldEntry = before;
+    oldEntry < before + slotCount * cacheEntryWords;
+    oldEntry += cacheEntryWords
+  )
+    if (load(oldEntry) !== 0)
+      cachePut(load(oldEntry), load(oldEntry + 1), load(oldEntry + 2), load(oldEntry + 3));
+  release(before, slotCount * cacheEntryWords);
 }
 
-function cachePut(which: number, argument: number, value: number, stamp: number): void {
-  const at = cacheSlotOf(which, argument);
-  store(at, which);
+function cachePut(functionId: number, argument: number, value: number, stamp: number): void {
+  const at = cacheSlotOf(functionId, argument);
+  store(at, functionId);
   store(at + 1, argument);
   store(at + 2, value);
   store(at + 3, stamp);
 }
 
-function cacheHomeSlot(which: number, argument: number): number {
-  const mixed = Math.imul(which, 0x9e3779b1) ^ Math.imul(argument, 0x85ebca77);
-  return (mixed ^ (mixed >>> 15)) & cacheMask;
+function cacheHomeSlot(functionId: number, argument: number): number {
+  const hash = Math.imul(functionId, 0x9e3779b1) ^ Math.imul(argument, 0x85ebca77);
+  return (hash ^ (hash >>> 15)) & cacheMask;
 }
 
 /** The address of the entry, or of the empty slot for it. */
-function cacheSlotOf(which: number, argument: number): number {
-  let place = cacheHomeSlot(which, argument);
-  let at = cache + place * cacheEntryWords;
-  while (load(at) !== 0 && (load(at) !== which || load(at + 1) !== argument)) {
-    place = (place + 1) & cacheMask;
-    at = cache + place * cacheEntryWords;
+function cacheSlotOf(functionId: number, argument: number): number {
+  let slot = cacheHomeSlot(functionId, argument);
+  let at = cache + slot * cacheEntryWords;
+  while (load(at) !== 0 && (load(at) !== functionId || load(at + 1) !== argument)) {
+    slot = (slot + 1) & cacheMask;
+    at = cache + slot * cacheEntryWords;
   }
   return at;
 }

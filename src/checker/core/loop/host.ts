@@ -3,7 +3,7 @@
 export declare function load(address: number): number;
 export declare function store(address: number, value: number): void;
 export declare function pages(): number;
-export declare function grow(by: number): number;
+export declare function grow(pageCount: number): number;
 
 /** Reports that the memory is full. Does not return. */
 export declare function full(): void;
@@ -19,9 +19,9 @@ export declare function again(): void;
 export declare function widen(): void;
 
 /** Computes a table function on a cache miss. */
-export declare function compute(which: number, value: number): number;
+export declare function compute(functionId: number, value: number): number;
 /** The column that a function applies to. It is allocated when a step first needs it. */
-export declare function columnOf(which: number): number;
+export declare function columnOf(functionId: number): number;
 /**
  * The enabled timers of the current state, which has no urgent steps: for each node a word that says whether it must
  * stay down, then a list of step lists. Called only under synchronous timing.
@@ -33,10 +33,10 @@ export declare function outside(index: number): number;
 /** Reports a step, if every step is reported. The target is negative if it is out of bounds. */
 export declare function reportStep(target: number, isFirst: number, label: number): void;
 /**
- * Evaluates a predicate whose tree has no result for the current state or step. `which` is its index among the watched
+ * Evaluates a predicate whose tree has no result for the current state or step. `predicateIndex` is its index among the watched
  * predicates.
  */
-export declare function evaluate(which: number, isOfStep: number): number;
+export declare function evaluate(predicateIndex: number, isStepPredicate: number): number;
 /**
  * Evaluates a new state that may change a verdict, and returns its marks. `isSample`: only checks that the predicates
  * are pure.

@@ -12,17 +12,17 @@ const minGrowthPages = 64;
 /** Allocates that many zeroed words. */
 export function allocate(count: number): number {
   if (freeBlockEnd - freeBlock >= count) {
-    const used = freeBlock;
+    const address = freeBlock;
     freeBlock += count;
-    for (let at = used; at < freeBlock; at++) store(at, 0);
-    return used;
+    for (let at = address; at < freeBlock; at++) store(at, 0);
+    return address;
   }
   const begin = heapTop;
   const missing = ((begin + count + pageWords) >> pageBits) - pages();
   if (missing > 0) {
     // JavaScript engines collect garbage whenever a large memory grows, so it grows by doubling.
-    const ahead = pages() < minGrowthPages ? 0 : pages();
-    if (grow(missing + ahead) < 0 && grow(missing) < 0) full();
+    const extraPages = pages() < minGrowthPages ? 0 : pages();
+    if (grow(missing + extraPages) < 0 && grow(missing) < 0) full();
     grown();
   }
   heapTop = begin + count;

@@ -94,8 +94,8 @@ export function beginSubject(index: number): void {
 }
 
 /** The number of states, or steps, evaluated so far. */
-export function evaluatedCount(isAboutSteps: number): number {
-  return isAboutSteps === 0 ? evaluatedStates : evaluatedSteps;
+export function evaluatedCount(countsSteps: number): number {
+  return countsSteps === 0 ? evaluatedStates : evaluatedSteps;
 }
 
 export function reportAll(areAllReported: number): void {
@@ -119,8 +119,8 @@ export function needsAll(): number {
 }
 
 /** Counts steps that need no other processing. */
-export function countSteps(more: number): void {
-  store(log + 3, load(log + 3) + more);
+export function countSteps(stepCount: number): void {
+  store(log + 3, load(log + 3) + stepCount);
 }
 
 /**
@@ -156,13 +156,13 @@ function labelBitsOf(index: number): number {
   evaluatedStates++;
   if (isSampled(evaluatedStates) !== 0) return evaluateState(index, 1);
   let marks = 0;
-  for (let which = 0; which < load(statePredicates); which++) {
-    const at = statePredicates + 1 + which * watchWords;
-    let answer = treeResult(load(at));
-    if (answer < resultTrue) answer = evaluate(which, 0);
+  for (let predicate = 0; predicate < load(statePredicates); predicate++) {
+    const at = statePredicates + 1 + predicate * watchWords;
+    let result = treeResult(load(at));
+    if (result < resultTrue) result = evaluate(predicate, 0);
     const mark = load(at + 2);
-    if (mark === 0 && answer !== load(at + 1)) return evaluateState(index, 0);
-    if (answer === resultTrue) marks |= mark;
+    if (mark === 0 && result !== load(at + 1)) return evaluateState(index, 0);
+    if (result === resultTrue) marks |= mark;
   }
   return marks;
 }
@@ -195,10 +195,10 @@ function compareStep(index: number, label: number): void {
   const isSample = isSampled(evaluatedSteps);
   if (isSample === 0) {
     let isAllowed = 1;
-    for (let which = 0; which < load(stepPredicates); which++) {
-      let answer = treeResult(load(stepPredicates + 1 + which));
-      if (answer < resultTrue) answer = evaluate(which, 1);
-      if (answer !== resultTrue) isAllowed = 0;
+    for (let predicate = 0; predicate < load(stepPredicates); predicate++) {
+      let result = treeResult(load(stepPredicates + 1 + predicate));
+      if (result < resultTrue) result = evaluate(predicate, 1);
+      if (result !== resultTrue) isAllowed = 0;
     }
     if (isAllowed !== 0) return;
   }

@@ -100,8 +100,8 @@ export function setSleepSet(index: number, sleepSet: number): void {
 }
 
 export function read(row: number, column: number): number {
-  const place = layout + column * layoutEntryWords;
-  return (load(row + load(place)) >>> load(place + 1)) & load(place + 2);
+  const layoutEntry = layout + column * layoutEntryWords;
+  return (load(row + load(layoutEntry)) >>> load(layoutEntry + 1)) & load(layoutEntry + 2);
 }
 
 /** The value of a column in the row under construction. */
@@ -111,20 +111,20 @@ export function get(column: number): number {
 
 /** Sets a column of the row under construction. */
 export function set(column: number, value: number): void {
-  const place = layout + column * layoutEntryWords;
-  if (value > load(place + 3)) raiseColumnMax(place, value);
-  const shift = load(place + 1);
-  const at = draft + load(place);
-  store(at, (load(at) & ~(load(place + 2) << shift)) | (value << shift));
+  const layoutEntry = layout + column * layoutEntryWords;
+  if (value > load(layoutEntry + 3)) raiseColumnMax(layoutEntry, value);
+  const shift = load(layoutEntry + 1);
+  const at = draft + load(layoutEntry);
+  store(at, (load(at) & ~(load(layoutEntry + 2) << shift)) | (value << shift));
 }
 
 /** Records a column's new largest value, and widens the column if it does not fit. */
-function raiseColumnMax(place: number, value: number): void {
+function raiseColumnMax(layoutEntry: number, value: number): void {
   // Only the main thread changes the layout.
   if (isWorker !== 0) full();
-  if (value > load(place + 2)) beforeHostCall();
-  store(place + 3, value);
-  if (value > load(place + 2)) widen();
+  if (value > load(layoutEntry + 2)) beforeHostCall();
+  store(layoutEntry + 3, value);
+  if (value > load(layoutEntry + 2)) widen();
 }
 
 /** Sets the source to a state that was expanded earlier. */
@@ -248,9 +248,9 @@ function hasHash(entry: number, hash: number): number {
 }
 
 function fillSlot(at: number, index: number, hash: number): void {
-  const behind = (at - slotOf(hash)) & lastSlot;
-  const place = (behind < maxProbeDistance ? behind : maxProbeDistance) << slotBits;
-  store(at, ((hash << slotBits) & hashMask) | place | (index + 1));
+  const distance = (at - slotOf(hash)) & lastSlot;
+  const distanceBits = (distance < maxProbeDistance ? distance : maxProbeDistance) << slotBits;
+  store(at, ((hash << slotBits) & hashMask) | distanceBits | (index + 1));
 }
 
 export function isDraft(row: number): number {
@@ -271,13 +271,14 @@ function growTable(): void {
   const last = lastSlot;
   const mask = hashMask;
   makeTable(last < smallTableSlots ? bits + 2 : bits + 1);
-  for (let place = 0; place <= last; place++) {
-    const entry = load(before + place);
+  for (let slot = 0; slot <= last; slot++) {
+    const entry = load(before + slot);
     if (entry === 0) continue;
     const index = (entry & last) - 1;
-    const behind = (entry >>> bits) & maxProbeDistance;
-    if (behind === maxProbeDistance) insertIndex(index, hashOf(rowAt(index)));
-    else insertIndex(index, (((place - behind) & last) << (32 - bits)) | ((entry & mask) >>> bits));
+    const distance = (entry >>> bits) & maxProbeDistance;
+    if (distance === maxProbeDistance) insertIndex(index, hashOf(rowAt(index)));
+    else
+      insertIndex(index, (((slot - distance) & last) << (32 - bits)) | ((entry & mask) >>> bits));
   }
   release(before, last + 1);
 }
@@ -327,26 +328,26 @@ function retire(chunk: number): void {
 }
 
 /** Moves all rows to the next layout, which has that many words per row. */
-export function relayout(wider: number): void {
-  move(base, 1, wider);
-  for (let i = 0; i < wider; i++) store(base + i, load(scratch + i));
-  move(draft, 1, wider);
-  for (let i = 0; i < wider; i++) store(draft + i, load(scratch + i));
+export function relayout(newWords: number): void {
+  move(base, 1, newWords);
+  for (let i = 0; i < newWords; i++) store(base + i, load(scratch + i));
+  move(draft, 1, newWords);
+  for (let i = 0; i < newWords; i++) store(draft + i, load(scratch + i));
   const row = scratch;
   // A chunk can be empty, if its only row was removed.
   for (let chunk = 0; load(chunks + chunk) !== 0; chunk++) {
     const before = load(chunks + chunk);
     const rows = size - chunk * chunkRows;
-    const used = rows < chunkRows ? rows : chunkRows;
-    scratch = chunkFor(used, wider);
-    move(before, used, wider);
+    const usedRows = rows < chunkRows ? rows : chunkRows;
+    scratch = chunkFor(usedRows, newWords);
+    move(before, usedRows, newWords);
     store(chunks + chunk, scratch);
     for (let i = 0; i < chunkRows; i++)
-      store(scratch + chunkRows * wider + i, load(before + chunkRows * words + i));
+      store(scratch + chunkRows * newWords + i, load(before + chunkRows * words + i));
     retire(before);
   }
   scratch = row;
-  words = wider;
+  words = newWords;
   for (let at = 0; at < columns * layoutEntryWords; at++) store(layout + at, load(next + at));
   release(table, lastSlot + 1);
   makeTable(slotBits);
@@ -354,22 +355,22 @@ export function relayout(wider: number): void {
 }
 
 /** Repacks rows into the scratch buffer in the next layout, column by column. */
-function move(from: number, rows: number, wider: number): void {
+function move(from: number, rows: number, newWords: number): void {
   // The scratch space for a single row is reused.
-  if (rows === 1) for (let i = 0; i < wider; i++) store(scratch + i, 0);
+  if (rows === 1) for (let i = 0; i < newWords; i++) store(scratch + i, 0);
   for (let column = 0; column < columns; column++) {
-    const place = layout + column * layoutEntryWords;
-    const mask = load(place + 2);
+    const layoutEntry = layout + column * layoutEntryWords;
+    const mask = load(layoutEntry + 2);
     if (mask === 0) continue;
-    const shift = load(place + 1);
-    const wide = load(next + column * layoutEntryWords + 1);
-    let source = from + load(place);
+    const shift = load(layoutEntry + 1);
+    const newShift = load(next + column * layoutEntryWords + 1);
+    let source = from + load(layoutEntry);
     let target = scratch + load(next + column * layoutEntryWords);
-    const end = target + rows * wider;
+    const end = target + rows * newWords;
     while (target < end) {
-      store(target, load(target) | (((load(source) >>> shift) & mask) << wide));
+      store(target, load(target) | (((load(source) >>> shift) & mask) << newShift));
       source += words;
-      target += wider;
+      target += newWords;
     }
   }
 }
@@ -382,10 +383,10 @@ export function describeRows(at: number): void {
   store(at + 3, chunks);
 }
 
-/** Makes this instance a worker that reads the main thread's rows. `own`: its private memory. */
-export function joinRows(at: number, own: number): void {
+/** Makes this instance a worker that reads the main thread's rows. `localBase`: its private memory. */
+export function joinRows(at: number, localBase: number): void {
   isWorker = 1;
-  base = own;
+  base = localBase;
   columns = load(at);
   words = load(at + 1);
   layout = load(at + 2);

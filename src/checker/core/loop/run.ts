@@ -59,25 +59,28 @@ export function prepare(maxColumns: number): void {
 }
 
 /**
- * Expands a half-open range of rows, and stops early once there are more than `most` rows. Returns the next row.
- * `places` has the address of a worker's results for each row, or 0; it is 0 itself if there are no results.
+ * Expands a half-open range of rows, and stops early once there are more than `maxRows` rows. Returns the next row.
+ * `resultTable` has the address of a worker's results for each row, or 0; it is 0 itself if there are no results.
  */
-export function advance(from: number, to: number, most: number, places: number): number {
+export function advance(from: number, to: number, maxRows: number, resultTable: number): number {
   resume();
-  waitIf(places === 0 ? 1 : 0);
+  waitIf(resultTable === 0 ? 1 : 0);
   // Flushes what was expanded before the last call was aborted.
   dropCurrent();
   flush();
   for (let index = from; index < to; index++) {
-    if (size + bufferedCount > most) flush();
+    if (size + bufferedCount > maxRows) flush();
     if (isHalted !== 0) return source + 1;
-    if (size > most) return index;
+    if (size > maxRows) return index;
     beginSubject(index);
-    if (places !== 0 && ((index - from) & (prefetchRows - 1)) === 0)
-      prefetchResults(places + index - from, to - index < prefetchRows ? to - index : prefetchRows);
-    const place = places === 0 ? 0 : load(places + index - from);
-    if (place === 0) expand(index);
-    else applyWorkerResults(index, place);
+    if (resultTable !== 0 && ((index - from) & (prefetchRows - 1)) === 0)
+      prefetchResults(
+        resultTable + index - from,
+        to - index < prefetchRows ? to - index : prefetchRows,
+      );
+    const results = resultTable === 0 ? 0 : load(resultTable + index - from);
+    if (results === 0) expand(index);
+    else applyWorkerResults(index, results);
     logExpanded();
   }
   flush();
@@ -88,12 +91,12 @@ export function advance(from: number, to: number, most: number, places: number):
 const prefetchRows = 16;
 
 /** Prefetches the hash slots for the workers' successors of some rows. */
-function prefetchResults(places: number, count: number): void {
+function prefetchResults(resultTable: number, count: number): void {
   for (let i = 0; i < count; i++) {
-    const place = load(places + i);
-    if (place === 0) continue;
-    const end = load(place + 1);
-    let at = place + headWords;
+    const results = load(resultTable + i);
+    if (results === 0) continue;
+    const end = load(results + 1);
+    let at = results + headWords;
     while (at < end) {
       prefetchSlot(load(at + 1));
       at += stepWords + words;
@@ -102,20 +105,20 @@ function prefetchResults(places: number, count: number): void {
 }
 
 /** Applies a worker's results for a row, with the effect of {@link expand}. */
-function applyWorkerResults(index: number, place: number): void {
+function applyWorkerResults(index: number, results: number): void {
   // Only transition predicates read the source state.
   if (needsAll() === 0) useSource(index);
   else unpack(index);
-  const kept = draft;
-  countSteps(load(place));
-  const end = load(place + 1);
-  let at = place + headWords;
+  const savedDraft = draft;
+  countSteps(load(results));
+  const end = load(results + 1);
+  let at = results + headWords;
   while (at < end) {
     useDraft(at + stepWords);
     lookUp(load(at + 1), load(at));
     at += stepWords + words;
   }
-  useDraft(kept);
+  useDraft(savedDraft);
 }
 
 /** Writes the descriptor for the workers. It changes only while they are paused. */
@@ -128,15 +131,15 @@ export function describeTo(at: number): void {
 /** A worker's batch: its next row, its end, and the address of each row's results. */
 let batchNext = 0;
 let batchEnd = 0;
-let batchPlaces = 0;
+let batchResults = 0;
 
-/** Makes this instance a worker. `at`: the descriptor from {@link describeTo}; `own`: its private memory. */
-export function join(at: number, own: number, cache: number): void {
-  joinRows(at, own);
+/** Makes this instance a worker. `at`: the descriptor from {@link describeTo}; `localBase`: its private memory. */
+export function join(at: number, localBase: number, cache: number): void {
+  joinRows(at, localBase);
   joinCache(at + 4, cache);
-  const recent = own + 2 * (columns + 1);
-  prepareOutput(recent);
-  const moves = recent + recentWords;
+  const recentAt = localBase + 2 * (columns + 1);
+  prepareOutput(recentAt);
+  const moves = recentAt + recentWords;
   prepareSuccessors(moves + joinSteps(at + 6, moves));
 }
 
@@ -144,9 +147,9 @@ export function join(at: number, own: number, cache: number): void {
 export function takeBatch(from: number, to: number, at: number, atEnd: number, all: number): void {
   batchNext = from;
   batchEnd = to;
-  batchPlaces = at;
+  batchResults = at;
   // The main thread expands the rows that have no worker results.
-  for (let place = at; place < at + to - from; place++) store(place, 0);
+  for (let entry = at; entry < at + to - from; entry++) store(entry, 0);
   setOutput(at + to - from, atEnd, all);
 }
 
@@ -157,11 +160,11 @@ export function takeBatch(from: number, to: number, at: number, atEnd: number, a
 export function expandBatch(rows: number): number {
   const end = batchNext + rows < batchEnd ? batchNext + rows : batchEnd;
   while (batchNext < end) {
-    const place = beginResults();
+    const results = beginResults();
     expand(batchNext);
     endResults();
-    store(batchPlaces, place);
-    batchPlaces++;
+    store(batchResults, results);
+    batchResults++;
     batchNext++;
   }
   return batchNext < batchEnd ? 1 : 0;
@@ -170,6 +173,6 @@ export function expandBatch(rows: number): number {
 /** Leaves the current row to the main thread, and the rest of the batch too if the buffer is full. */
 export function giveUp(): void {
   dropResults();
-  batchPlaces++;
+  batchResults++;
   batchNext = hasOverflowed === 0 ? batchNext + 1 : batchEnd;
 }

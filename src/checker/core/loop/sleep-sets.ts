@@ -40,8 +40,8 @@ export function prepareSleepSets(): void {
 
 /** The sleep set after one more step. */
 export function sleepSetAfter(sleepSet: number, step: number): number {
-  const mixed = Math.imul(sleepSet, 0x9e3779b1) ^ Math.imul(step, 0x85ebca77);
-  const at = extensionCache + ((mixed ^ (mixed >>> 15)) & extensionCacheMask) * extensionEntryWords;
+  const hash = Math.imul(sleepSet, 0x9e3779b1) ^ Math.imul(step, 0x85ebca77);
+  const at = extensionCache + ((hash ^ (hash >>> 15)) & extensionCacheMask) * extensionEntryWords;
   if (load(at) === sleepSet && load(at + 1) === step) return load(at + 2);
   const after = sleepSetWith(sleepSetCount < maxSleepSets ? sleepSet : 0, step);
   store(at, sleepSet);
@@ -52,24 +52,24 @@ export function sleepSetAfter(sleepSet: number, step: number): number {
 
 function sleepSetWith(sleepSet: number, step: number): number {
   // Read the step's header, whose format steps.ts describes.
-  const place = load(step + 3);
+  const position = load(step + 3);
   const written = load(step + 4);
   const touched = written | load(step + 5);
   // This step commutes with no other step.
   if (touched === allColumns) return 0;
   store(draftSet, 0);
-  addPart(place, written, touched);
+  addPart(position, written, touched);
   const end = sleepSet === 0 ? 0 : sleepSet + load(sleepSet);
   for (let at = sleepSet + 1; at < end; at += partWords)
-    if (load(at) > place) addPart(load(at), load(at + 1) | written, load(at + 2) | touched);
+    if (load(at) > position) addPart(load(at), load(at + 1) | written, load(at + 2) | touched);
   return internSleepSet();
 }
 
-function addPart(place: number, written: number, touched: number): void {
+function addPart(position: number, written: number, touched: number): void {
   const length = load(draftSet);
   if (length === maxWords) return;
   store(draftSet, length + partWords);
-  store(draftSet + length + 1, place);
+  store(draftSet + length + 1, position);
   store(draftSet + length + 2, written);
   store(draftSet + length + 3, touched);
 }
@@ -107,16 +107,16 @@ function nextSleepSlot(at: number): number {
 
 function growSleepTable(): void {
   const before = sleepSets;
-  const places = tableMask + 1;
-  sleepSets = allocate(places * 2);
-  tableMask = places * 2 - 1;
-  for (let old = before; old < before + places; old++) {
-    if (load(old) === 0) continue;
-    let at = sleepSlotOf(load(old));
+  const slotCount = tableMask + 1;
+  sleepSets = allocate(slotCount * 2);
+  tableMask = slotCount * 2 - 1;
+  for (let oldSlot = before; oldSlot < before + slotCount; oldSlot++) {
+    if (load(oldSlot) === 0) continue;
+    let at = sleepSlotOf(load(oldSlot));
     while (load(at) !== 0) at = nextSleepSlot(at);
-    store(at, load(old));
+    store(at, load(oldSlot));
   }
-  release(before, places);
+  release(before, slotCount);
 }
 
 /** The last position of a step for which {@link isInSleepSet} can be true. */
@@ -130,12 +130,13 @@ export function lastSleepPosition(sleepSet: number): number {
  */
 export function isInSleepSet(
   sleepSet: number,
-  place: number,
+  position: number,
   written: number,
   read: number,
 ): number {
   const end = sleepSet + load(sleepSet);
   for (let at = sleepSet + 1; at < end; at += partWords)
-    if (place < load(at) && (written & load(at + 2)) === 0 && (read & load(at + 1)) === 0) return 1;
+    if (position < load(at) && (written & load(at + 2)) === 0 && (read & load(at + 1)) === 0)
+      return 1;
   return 0;
 }

@@ -98,7 +98,7 @@ export function describe(
   partitionFunction: number,
   areAllLost: number,
   hasBounds: number,
-  areTimersLate: number,
+  hasSynchronousTiming: number,
 ): void {
   nodes = nodeCount;
   faultColumn = faults;
@@ -106,8 +106,8 @@ export function describe(
   allowedFaults = allowedFunction;
   partitions = partitionFunction;
   losesAll = areAllLost;
-  isSynchronous = areTimersLate;
-  bound(hasBounds, areTimersLate);
+  isSynchronous = hasSynchronousTiming;
+  bound(hasBounds, hasSynchronousTiming);
   moves = allocate(nodes);
   prepareSleepSets();
   links = allocate(nodes * nodes * linkWords);
@@ -169,12 +169,12 @@ function takeNodeSteps(kind: number): void {
 
 /** Takes crashes, restarts and disk faults. */
 function takeFailures(): void {
-  const usual = allowedBits;
+  const savedBits = allowedBits;
   for (let node = 0; node < nodes; node++) {
     if (isSynchronous !== 0 && (isUrgent !== 0 || load(awaitedNodes + node) !== 0))
       allowedBits &= ~restart;
     takeSteps(load(load(moves + node) + 4), 0, 0);
-    allowedBits = usual;
+    allowedBits = savedBits;
   }
 }
 
@@ -234,14 +234,14 @@ function lose(cut: number): void {
 /** Takes one step that drops all messages, in place of the individual losses; see reduction.ts. */
 function loseAll(): void {
   reset();
-  let isLost = 0;
+  let hasLoss = 0;
   for (let link = 0; link < linkCount; link++) {
     const column = load(links + link * linkWords);
     if (load(sourceValues + column) === 0) continue;
     set(column, 0);
-    isLost = 1;
+    hasLoss = 1;
   }
-  if (isLost !== 0) bufferSuccessor(lossStep);
+  if (hasLoss !== 0) bufferSuccessor(lossStep);
 }
 
 /** Takes the steps of a list. A step that consumes a message sets the link to `left`. */
@@ -254,24 +254,27 @@ function takeSteps(list: number, link: number, left: number): void {
     const needs = load(step);
     if ((needs & ~allowedBits) !== 0) continue;
     const written = load(step + 4);
-    const place = load(step + 3);
-    if (place < lastPosition && isInSleepSet(sleepSet, place, written, load(step + 5)) !== 0) {
+    const position = load(step + 3);
+    if (
+      position < lastPosition &&
+      isInSleepSet(sleepSet, position, written, load(step + 5)) !== 0
+    ) {
       countedOnly++;
       continue;
     }
     reset();
     if ((needs & consumesMessageBit) !== 0) set(link, left);
     for (let at = step + stepHeaderWords; at < end; at += 2) {
-      const what = load(at);
-      if (what >= 0) {
-        set(what, load(at + 1));
+      const operand = load(at);
+      if (operand >= 0) {
+        set(operand, load(at + 1));
         continue;
       }
       // This edit applies a function to the column's value. A link's column is allocated when its first message is
       // sent.
       if (load(at + 1) < 0) findColumn(at);
       const column = load(at + 1);
-      set(column, cachedCall(~what, get(column)));
+      set(column, cachedCall(~operand, get(column)));
     }
     if (written === unknownColumns) store(step + 4, writtenBy(step, link));
     if (mayCountOnly !== 0 && isDraft(base) !== 0) countedOnly++;
@@ -298,8 +301,8 @@ function writtenBy(step: number, link: number): number {
 /** The size of a worker's private memory, in words. */
 export function ownWords(): number {
   // Reserve space for links that are unused so far, since they may still get columns.
-  const most = columns + nodes * nodes;
-  return 2 * (most + 1) + recentWords + nodes + successorWords(most);
+  const maxColumns = columns + nodes * nodes;
+  return 2 * (maxColumns + 1) + recentWords + nodes + successorWords(maxColumns);
 }
 
 /** Writes the descriptor that a worker needs to enumerate steps. */
@@ -317,7 +320,7 @@ export function describeSteps(at: number): void {
 }
 
 /** Reads that descriptor. Returns the number of private words that it has used. */
-export function joinSteps(at: number, own: number): number {
+export function joinSteps(at: number, localBase: number): number {
   nodes = load(at);
   faultColumn = load(at + 1);
   cutColumn = load(at + 2);
@@ -328,6 +331,6 @@ export function joinSteps(at: number, own: number): number {
   linkCount = load(at + 7);
   bound(load(at + 8), 0);
   mayLose = load(at + 9);
-  moves = own;
+  moves = localBase;
   return nodes;
 }

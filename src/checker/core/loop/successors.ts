@@ -84,27 +84,27 @@ export function beginState(): void {
   useDraft(drafts + bufferedCount * words);
 }
 
-/** Ends the successors of the current state. `passed`: its steps that were only counted. */
-export function endState(passed: number, mayWait: number): void {
+/** Ends the successors of the current state. `skipped`: its steps that were only counted. */
+export function endState(skipped: number, mayWait: number): void {
   noteCached();
   const waits = mayWait & allowsBuffering & isCacheWarm();
   if (waits === 0 && pendingCount === 0) {
     flush();
-    count(passed);
+    count(skipped);
     return;
   }
   const at = states + pendingCount * stateWords;
   store(at, source);
   store(at + 1, bufferedCount);
-  store(at + 2, passed);
+  store(at + 2, skipped);
   pendingSuccessors = bufferedCount;
   notePending();
   if (waits === 0 || bufferedCount > flushThreshold || pendingCount === maxPending) flush();
 }
 
-function count(passed: number): void {
-  if (isWorker === 0) countSteps(passed);
-  else countKnown(passed);
+function count(skipped: number): void {
+  if (isWorker === 0) countSteps(skipped);
+  else countKnown(skipped);
 }
 
 export function bound(hasBounds: number, isSynchronous: number): void {
@@ -130,7 +130,7 @@ export function bufferSuccessor(step: number): void {
 export function flush(): void {
   if (bufferedCount === 0 && pendingCount === 0) return;
   const last = draft;
-  const present = source;
+  const savedSource = source;
   const all = bufferedCount;
   const ended = pendingCount;
   for (let i = 0; i < all; i++) store(hashes + i, hashOf(drafts + i * words));
@@ -150,9 +150,9 @@ export function flush(): void {
       return;
     }
   }
-  useSource(present);
+  useSource(savedSource);
   flushTo(next, all);
-  beginSubject(present);
+  beginSubject(savedSource);
   useDraft(drafts);
   copyRow(last, draft);
 }
@@ -178,7 +178,7 @@ export function lookUp(hash: number, step: number): void {
   }
   if ((withoutSleepSets | keepsSteps) === 0)
     setSleepSet(index, sleepSetAfter(sleepSetOf(source), step));
-  const beyond = isBounded === 0 ? 0 : outside(index);
-  if (beyond < 0) removeLast();
-  processStep(beyond < 0 ? beyond : index, 1, label);
+  const boundCode = isBounded === 0 ? 0 : outside(index);
+  if (boundCode < 0) removeLast();
+  processStep(boundCode < 0 ? boundCode : index, 1, label);
 }

@@ -59,8 +59,8 @@ export function dropResults(): void {
 }
 
 /** Counts steps to states that the main thread will know by the time it reads this list. */
-export function countKnown(more: number): void {
-  store(listHead, load(listHead) + more);
+export function countKnown(stepCount: number): void {
+  store(listHead, load(listHead) + stepCount);
 }
 
 /** Whether the cache shows that the row under construction was already written in this batch. */

@@ -11,7 +11,7 @@ export interface Ring {
   readonly width: number;
   readonly height: number;
   readonly nodeWidth: number;
-  readonly places: ReadonlyMap<string, Point>;
+  readonly positions: ReadonlyMap<string, Point>;
 }
 
 export const nodeHeight = 46;
@@ -31,15 +31,15 @@ export function ringOf(ids: readonly string[]): Ring {
   const top = Math.min(-30, ...points.map(({ y }) => y)) - nodeHeight / 2 - margin;
   const bottom = Math.max(30, ...points.map(({ y }) => y)) + nodeHeight / 2 + margin;
   const width = 2 * radiusX + nodeWidth + 8;
-  const places = points.map(
+  const positions = points.map(
     ({ x, y }, index) => [ids[index] ?? '', { x: x + width / 2, y: y - top }] as const,
   );
-  return { width, height: bottom - top, nodeWidth, places: new Map(places) };
+  return { width, height: bottom - top, nodeWidth, positions: new Map(positions) };
 }
 
-export const between = (a: Point, b: Point, share: number): Point => ({
-  x: a.x + (b.x - a.x) * share,
-  y: a.y + (b.y - a.y) * share,
+export const interpolate = (a: Point, b: Point, fraction: number): Point => ({
+  x: a.x + (b.x - a.x) * fraction,
+  y: a.y + (b.y - a.y) * fraction,
 });
 
 /** The point `distance` to the right of `at`, looking from `a` towards `b`. */
@@ -52,21 +52,26 @@ export function offsetFromLine(at: Point, a: Point, b: Point, distance: number):
 }
 
 /**
- * The position of a message that has covered the fraction `share` of its path. It travels between the edges of the two
+ * The position of a message that has covered the fraction `fraction` of its path. It travels between the edges of the two
  * nodes, on the right-hand side of the link.
  */
-export function onLink({ nodeWidth }: Ring, a: Point, b: Point, share: number): Point {
-  const inside = Math.min(
+export function pointOnLink({ nodeWidth }: Ring, a: Point, b: Point, fraction: number): Point {
+  const insetFraction = Math.min(
     0.4,
     (nodeWidth / 2 + 6) / Math.abs(b.x - a.x),
     (nodeHeight / 2 + 6) / Math.abs(b.y - a.y),
   );
-  return offsetFromLine(between(a, b, inside + share * (1 - 2 * inside)), a, b, 7);
+  return offsetFromLine(
+    interpolate(a, b, insetFraction + fraction * (1 - 2 * insetFraction)),
+    a,
+    b,
+    7,
+  );
 }
 
 /** The line that marks a partition. Undefined unless the cut links split the ring into exactly two arcs. */
-export function wallOf(
-  { places }: Ring,
+export function partitionLine(
+  { positions: places }: Ring,
   isCut: (from: string, to: string) => boolean,
 ): readonly [Point, Point] | undefined {
   const ids = [...places.keys()];
@@ -75,10 +80,10 @@ export function wallOf(
   const gaps = ids.flatMap((id, index) => {
     const next = ids[(index + 1) % ids.length] ?? '';
     const [a, b] = [places.get(id), places.get(next)];
-    return a && b && side(id) !== side(next) ? [between(a, b, 0.5)] : [];
+    return a && b && side(id) !== side(next) ? [interpolate(a, b, 0.5)] : [];
   });
   const [one, other] = gaps;
   if (!isPartition || ids.length < 3 || gaps.length > 2 || !one || !other) return undefined;
   const overhang = 28 / Math.hypot(other.x - one.x, other.y - one.y);
-  return [between(one, other, -overhang), between(one, other, 1 + overhang)];
+  return [interpolate(one, other, -overhang), interpolate(one, other, 1 + overhang)];
 }

@@ -16,8 +16,8 @@ export class NodeList {
   readonly #rows: readonly NodeRow[];
   #frame: Frame | undefined;
 
-  constructor(ids: readonly string[], act: (action: ClusterAction) => void) {
-    this.#rows = ids.map((id) => new NodeRow(id, ids, act));
+  constructor(ids: readonly string[], dispatch: (action: ClusterAction) => void) {
+    this.#rows = ids.map((id) => new NodeRow(id, ids, dispatch));
     this.element.append(...this.#rows.map(({ element }) => element));
   }
 
@@ -33,7 +33,7 @@ class NodeRow {
   readonly element: HTMLElement;
   readonly #summary = el('span', { class: 'summary' }, []);
   readonly #details = el('div', { class: 'details' }, []);
-  readonly #power: HTMLButtonElement;
+  readonly #powerButton: HTMLButtonElement;
   readonly #network: HTMLButtonElement;
   readonly #request: HTMLButtonElement;
   readonly #links: Links;
@@ -41,7 +41,7 @@ class NodeRow {
   #cuts: Links = [];
   #key = '';
 
-  constructor(id: string, ids: readonly string[], act: (action: ClusterAction) => void) {
+  constructor(id: string, ids: readonly string[], dispatch: (action: ClusterAction) => void) {
     const links = ids.flatMap(
       (other): Links =>
         other === id
@@ -51,22 +51,26 @@ class NodeRow {
               [other, id],
             ],
     );
-    this.#power = button({}, [], () =>
-      act({ type: this.#node?.isUp ? 'crash' : 'restart', node: id }),
+    this.#powerButton = button({}, [], () =>
+      dispatch({ type: this.#node?.isUp ? 'crash' : 'restart', node: id }),
     );
     this.#network = button({ hidden: ids.length > 1 ? undefined : '' }, [], () =>
-      act(this.#isIsolated() ? { type: 'heal', links: this.#cuts } : { type: 'cut', links }),
+      dispatch(this.#isIsolated() ? { type: 'heal', links: this.#cuts } : { type: 'cut', links }),
     );
     this.#request = button(
       { hidden: '', 'aria-label': `Send request from ${id}` },
       ['Send request'],
       () => {
         const [request] = this.#node?.requests ?? [];
-        if (request !== undefined) act({ type: 'request', process: request.process });
+        if (request !== undefined) dispatch({ type: 'request', process: request.process });
       },
     );
     this.#links = links;
-    const buttons = el('span', { class: 'buttons' }, [this.#request, this.#power, this.#network]);
+    const buttons = el('span', { class: 'buttons' }, [
+      this.#request,
+      this.#powerButton,
+      this.#network,
+    ]);
     const head = el('div', { class: 'head' }, [el('b', {}, [id]), this.#summary, buttons]);
     this.element = el('li', { 'data-row': id }, [head, this.#details]);
   }
@@ -83,7 +87,7 @@ class NodeRow {
     if (key === this.#key) return;
     this.#key = key;
     this.element.className = isUp ? '' : 'down';
-    label(this.#power, isUp ? 'Crash' : 'Restart', id);
+    label(this.#powerButton, isUp ? 'Crash' : 'Restart', id);
     label(this.#network, this.#isIsolated() ? 'Reconnect' : 'Isolate', id);
     this.#request.hidden = !node.isClient;
     this.#request.setAttribute('aria-disabled', String(requests.length === 0));

@@ -87,7 +87,7 @@ export class Player {
     void this.#enqueue(async () => this.#show(await this.#api({ type: 'frames', atUs: atUs() })));
   }
 
-  act(action: ClusterAction): Promise<unknown> {
+  dispatch(action: ClusterAction): Promise<unknown> {
     return this.#command(() => ({ type: 'act', step: this.step, atUs: this.atUs, action }));
   }
 
@@ -164,10 +164,10 @@ export class Player {
     });
   }
 
-  #enqueue<T>(work: () => Promise<T>): Promise<T | undefined> {
+  #enqueue<T>(task: () => Promise<T>): Promise<T | undefined> {
     this.#commands++;
     const done = this.#queue
-      .then(work)
+      .then(task)
       .catch((error) => this.#fail(error))
       .finally(() => {
         this.#commands--;

@@ -55,7 +55,7 @@ export class SetupForm {
   }
 
   #scenario(setup: Setup): HTMLElement {
-    const select = menu(
+    const select = selectElement(
       'scenario',
       ['', ...setup.scenarios.map(({ name }) => name)],
       setup.scenario ?? '',
@@ -106,7 +106,7 @@ export class SetupForm {
     const field =
       choices === undefined
         ? el('input', { type, name: `parameter ${name}`, value: String(value), min, max }, [])
-        : menu(`parameter ${name}`, choices.map(String), String(value));
+        : selectElement(`parameter ${name}`, choices.map(String), String(value));
     field.addEventListener('change', () =>
       this.#configure(requestOf(setup, { [name]: field.value })),
     );
@@ -114,7 +114,11 @@ export class SetupForm {
   }
 }
 
-function menu(name: string, choices: readonly string[], chosen: string): HTMLSelectElement {
+function selectElement(
+  name: string,
+  choices: readonly string[],
+  chosen: string,
+): HTMLSelectElement {
   const options = choices.map((value) =>
     el('option', { value, selected: value === chosen ? '' : undefined }, [value || 'none']),
   );

@@ -1,14 +1,14 @@
 /** Draws the nodes, links and messages as SVG. Each of them is a button. */
 import type { ClusterAction, Flight, Frame, NodePanel } from '../../cluster/protocol.ts';
 import {
-  between,
+  interpolate,
   nodeHeight,
   offsetFromLine,
-  onLink,
   type Point,
+  partitionLine,
+  pointOnLink,
   type Ring,
   ringOf,
-  wallOf,
 } from './geometry.ts';
 
 type Attributes = Readonly<Record<string, string | number>>;
@@ -44,14 +44,14 @@ export class Stage {
     { readonly group: SVGElement; timer?: SVGElement; key?: string }
   >();
   readonly #links: { readonly a: string; readonly b: string; readonly group: SVGElement }[] = [];
-  readonly #walls = svg('g', {});
+  readonly #partitionLayer = svg('g', {});
   readonly #messageLayer = svg('g', {});
   readonly #messages = new Map<string, SVGElement>();
-  readonly #act: (action: ClusterAction) => void;
+  readonly #dispatch: (action: ClusterAction) => void;
   #frame: Frame | undefined;
 
-  constructor(ids: readonly string[], act: (action: ClusterAction) => void) {
-    this.#act = act;
+  constructor(ids: readonly string[], dispatch: (action: ClusterAction) => void) {
+    this.#dispatch = dispatch;
     this.#ring = ringOf(ids);
     const { width, height } = this.#ring;
     this.element.setAttribute('viewBox', `0 0 ${width} ${height}`);
@@ -61,16 +61,16 @@ export class Stage {
       nodes.append(this.#node(a));
       for (const b of ids.slice(index + 1)) links.append(this.#link(a, b));
     }
-    this.element.append(links, this.#walls, nodes, this.#messageLayer);
+    this.element.append(links, this.#partitionLayer, nodes, this.#messageLayer);
   }
 
   /** Draws the frame at time `atUs`. With `isStatic`, there is no animation between steps. */
   draw(frame: Frame, flights: readonly Flight[], atUs: number, isStatic: boolean): void {
     if (frame !== this.#frame) {
-      const hasOtherCuts = String(frame.cuts) !== String(this.#frame?.cuts);
+      const haveCutsChanged = String(frame.cuts) !== String(this.#frame?.cuts);
       this.#frame = frame;
       for (const node of frame.nodes) this.#drawNode(node);
-      if (hasOtherCuts) this.#drawLinks();
+      if (haveCutsChanged) this.#drawLinks();
     }
     this.#drawTimers(frame, isStatic ? frame.atUs : atUs);
     this.#drawMessages(
@@ -80,8 +80,8 @@ export class Stage {
     );
   }
 
-  #place(id: string): Point {
-    return this.#ring.places.get(id) ?? { x: 0, y: 0 };
+  #positionOf(id: string): Point {
+    return this.#ring.positions.get(id) ?? { x: 0, y: 0 };
   }
 
   #isCut(from: string, to: string): boolean {
@@ -91,19 +91,19 @@ export class Stage {
   #button(attributes: Attributes, action: () => ClusterAction): SVGElement {
     const group = svg('g', { ...attributes, role: 'button', tabindex: 0 });
     // Messages react to pointerdown, because a moving message may have left the pointer before the click completes.
-    const press = attributes.class === 'message' ? 'pointerdown' : 'click';
-    group.addEventListener(press, () => this.#act(action()));
+    const pressEvent = attributes.class === 'message' ? 'pointerdown' : 'click';
+    group.addEventListener(pressEvent, () => this.#dispatch(action()));
     group.addEventListener('keydown', (event) => {
       if (event.key !== 'Enter' && event.key !== ' ') return;
       event.preventDefault();
       event.stopPropagation();
-      this.#act(action());
+      this.#dispatch(action());
     });
     return group;
   }
 
   #node(id: string): SVGElement {
-    const { x, y } = this.#place(id);
+    const { x, y } = this.#positionOf(id);
     const group = this.#button({ 'data-node': id, transform: `translate(${x} ${y})` }, () => ({
       type: this.#frame?.nodes.find((node) => node.id === id)?.isUp ? 'crash' : 'restart',
       node: id,
@@ -151,13 +151,13 @@ export class Stage {
       svg(
         'text',
         { y: -6, class: 'name' },
-        fitted(id, maxCharacters),
+        truncate(id, maxCharacters),
         hasRoom && badge ? svg('tspan', { dx: 6 }, badge) : '',
       ),
       svg(
         'text',
         { y: 11 },
-        fitted(
+        truncate(
           state.length > maxCharacters ? (state.split('.').at(-1) ?? '') : state,
           maxCharacters,
         ),
@@ -167,10 +167,12 @@ export class Stage {
   }
 
   #drawLinks(): void {
-    const wall = wallOf(this.#ring, (a, b) => this.#isCut(a, b));
-    this.#walls.replaceChildren(...(wall === undefined ? [] : [line(...wall, 'wall')]));
+    const partition = partitionLine(this.#ring, (a, b) => this.#isCut(a, b));
+    this.#partitionLayer.replaceChildren(
+      ...(partition === undefined ? [] : [line(...partition, 'wall')]),
+    );
     for (const { a, b, group } of this.#links) {
-      const [start, end] = [this.#place(a), this.#place(b)];
+      const [start, end] = [this.#positionOf(a), this.#positionOf(b)];
       const [forward, backward] = [this.#isCut(a, b), this.#isCut(b, a)];
       const isCut = forward || backward;
       const label = `${isCut ? 'Heal' : 'Cut'} the link between ${a} and ${b}`;
@@ -181,9 +183,9 @@ export class Stage {
         line(start, end, 'target'),
         line(start, end, 'wire'),
       );
-      if (!isCut || wall !== undefined) continue;
+      if (!isCut || partition !== undefined) continue;
       // If a link is cut in only one direction, draw the barrier on that side only.
-      const middle = between(start, end, 0.5);
+      const middle = interpolate(start, end, 0.5);
       const edge = (distance: number): Point => offsetFromLine(middle, start, end, distance);
       group.append(line(edge(forward ? 14 : 0), edge(backward ? -14 : 0), 'wall'));
     }
@@ -192,8 +194,8 @@ export class Stage {
   /** Draws a countdown bar on each node, which shows the time until its next timer fires. */
   #drawTimers({ timers }: Frame, atUs: number): void {
     for (const [id, { timer: bar }] of this.#nodes) {
-      const own = timers.filter(({ process }) => process.split('/')[0] === id);
-      const [next] = own.toSorted((a, b) => a.dueUs - b.dueUs);
+      const nodeTimers = timers.filter(({ process }) => process.split('/')[0] === id);
+      const [next] = nodeTimers.toSorted((a, b) => a.dueUs - b.dueUs);
       const left = next === undefined ? 0 : (next.dueUs - atUs) / (next.dueUs - next.armedUs || 1);
       const width = Math.min(1, Math.max(0, left)) * (this.#ring.nodeWidth - 16);
       bar?.setAttribute('width', width.toFixed(1));
@@ -210,22 +212,22 @@ export class Stage {
       this.#messages.delete(key);
     }
     this.#messageLayer.classList.toggle('unlabelled', flights.length > maxLabels);
-    const labelled: Point[] = [];
+    const labelPositions: Point[] = [];
     for (const flight of flights) {
       const element = this.#messages.get(keyOf(flight)) ?? this.#message(flight);
       this.#messages.set(keyOf(flight), element);
       const progress = isStatic ? 0.4 : progressOf(flight, atUs);
       const isStopped = this.#isCut(flight.from, flight.to) && progress >= 0.4;
-      const at = onLink(
+      const at = pointOnLink(
         this.#ring,
-        this.#place(flight.from),
-        this.#place(flight.to),
+        this.#positionOf(flight.from),
+        this.#positionOf(flight.to),
         isStopped ? 0.4 : progress,
       );
-      const isCovered = labelled.some(
+      const isCovered = labelPositions.some(
         ({ x, y }) => Math.abs(x - at.x) < 70 && Math.abs(y - at.y) < 14,
       );
-      if (!isCovered) labelled.push(at);
+      if (!isCovered) labelPositions.push(at);
       element.setAttribute('transform', `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)})`);
       element.classList.toggle('stopped', isStopped);
       element.classList.toggle('unlabelled', isCovered);
@@ -237,7 +239,7 @@ export class Stage {
       ? this.#button({ class: 'message' }, () => ({ type: 'drop', message: id }))
       : svg('g', { class: 'message', role: 'img' });
     const description = `${canDrop ? 'Drop ' : ''}${details} from ${from} to ${to}`;
-    const [a, b] = [this.#place(from), this.#place(to)];
+    const [a, b] = [this.#positionOf(from), this.#positionOf(to)];
     const degrees = (Math.atan2(b.y - a.y, b.x - a.x) * 180) / Math.PI;
     group.setAttribute('aria-label', description);
     group.append(
@@ -260,5 +262,5 @@ function progressOf({ sent, ended, isStranded }: Flight, atUs: number): number {
   return Math.min(1, ageUs / (ended.atUs - sent.atUs || 1));
 }
 
-const fitted = (text: string, maxCharacters: number): string =>
+const truncate = (text: string, maxCharacters: number): string =>
   text.length <= maxCharacters ? text : `${text.slice(0, maxCharacters - 1)}…`;

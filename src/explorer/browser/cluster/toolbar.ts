@@ -15,7 +15,7 @@ const speeds = [
 export class Toolbar {
   readonly element: HTMLElement;
   readonly #player: Player;
-  readonly #play: HTMLButtonElement;
+  readonly #playButton: HTMLButtonElement;
   readonly #slider = el(
     'input',
     { type: 'range', min: 0, max: 0, step: 'any', 'aria-label': 'Time' },
@@ -26,7 +26,7 @@ export class Toolbar {
 
   constructor(player: Player) {
     this.#player = player;
-    this.#play = button({ class: 'play' }, ['Play'], () => this.toggle());
+    this.#playButton = button({ class: 'play' }, ['Play'], () => this.toggle());
     const icon = (symbol: string, label: string, action: () => unknown): HTMLElement =>
       button({ 'aria-label': label, title: label }, [symbol], () => void action());
     const speed = el(
@@ -49,7 +49,7 @@ export class Toolbar {
       this.#isDragging = false;
     });
     this.element = el('div', { class: 'toolbar', role: 'toolbar', 'aria-label': 'Playback' }, [
-      this.#play,
+      this.#playButton,
       icon('|◀', 'Go to start', () => this.goTo(() => 0)),
       icon('◀', 'Previous step', () => this.stepBack()),
       icon('▶', 'Next step', () => player.stepForward()),
@@ -78,7 +78,7 @@ export class Toolbar {
   draw({ step, isTimed }: Frame): void {
     const { isPlaying, atUs, response } = this.#player;
     const time = `${(atUs / 1000).toLocaleString('en', { maximumFractionDigits: 0 })} ms`;
-    setText(this.#play, isPlaying ? 'Pause' : 'Play');
+    setText(this.#playButton, isPlaying ? 'Pause' : 'Play');
     setText(this.#clock, isTimed ? time : `step ${step}`);
     this.#slider.setAttribute('aria-valuetext', this.#clock.textContent ?? '');
     if (this.#isDragging) return;

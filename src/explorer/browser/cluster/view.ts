@@ -53,9 +53,9 @@ class ClusterView {
   readonly #event = el('p', { class: 'event' }, []);
   readonly #notice = el('p', { class: 'notice', role: 'alert' }, []);
   readonly #body = el('div', { class: 'body' }, []);
-  readonly #heal: HTMLButtonElement;
+  readonly #healButton: HTMLButtonElement;
   #parts: { readonly ids: string; readonly stage: Stage; readonly list: NodeList } | undefined;
-  #drawn: ClusterResponse | undefined;
+  #drawnResponse: ClusterResponse | undefined;
   #isAnimating = false;
 
   constructor(api: ClusterApi, options: MountOptions) {
@@ -65,7 +65,7 @@ class ClusterView {
     this.#reducedMotion = this.#window?.matchMedia?.('(prefers-reduced-motion: reduce)');
     const player = new Player(api, {
       draw: () => this.#draw(),
-      synchronized: () => this.#paused(),
+      synchronized: () => this.#onPaused(),
       failed: (error) => this.#fail(error),
     });
     this.#player = player;
@@ -74,8 +74,8 @@ class ClusterView {
       this.#notify('');
       void player.configure(request);
     });
-    this.#heal = button({ hidden: '' }, ['Heal all links'], () =>
-      this.#act({ type: 'heal', links: player.frameAt(player.step)?.cuts ?? [] }),
+    this.#healButton = button({ hidden: '' }, ['Heal all links'], () =>
+      this.#dispatch({ type: 'heal', links: player.frameAt(player.step)?.cuts ?? [] }),
     );
     this.host = Object.assign(owner.createElement('div'), {
       className: 'cluster-view',
@@ -112,7 +112,7 @@ class ClusterView {
         el('span', { class: 'faint' }, [
           'Click a node to crash or restart it, a link to cut it, a message to drop it.',
         ]),
-        this.#heal,
+        this.#healButton,
         button({}, ['Save run'], () => void this.#save()),
         linkTo && button({}, ['Copy link'], () => void this.#copyLink(linkTo)),
       ]),
@@ -140,9 +140,9 @@ class ClusterView {
     event.stopPropagation();
   }
 
-  #act(action: ClusterAction): void {
+  #dispatch(action: ClusterAction): void {
     this.#notify('');
-    void this.#player.act(action);
+    void this.#player.dispatch(action);
   }
 
   #draw(): void {
@@ -150,13 +150,13 @@ class ClusterView {
     const frame = this.#player.frameAt(step);
     if (response === undefined || frame === undefined) return;
     const { stage, list } = this.#partsFor(frame.nodes.map(({ id }) => id));
-    if (response !== this.#drawn) this.#form.draw(response.setup);
-    this.#drawn = response;
+    if (response !== this.#drawnResponse) this.#form.draw(response.setup);
+    this.#drawnResponse = response;
     this.host.value = atUs / 1000;
     this.#toolbar.draw(frame);
     stage.draw(frame, inFlight, atUs, this.#reducedMotion?.matches === true);
     list.draw(frame);
-    this.#heal.hidden = frame.cuts.length === 0;
+    this.#healButton.hidden = frame.cuts.length === 0;
     this.#status.dataset.kind = frame.status.kind;
     setText(this.#status, frame.status.words);
     const end = this.#player.frameAt(step + 1) === undefined ? response.end?.words : undefined;
@@ -166,8 +166,12 @@ class ClusterView {
 
   #partsFor(ids: readonly string[]): { readonly stage: Stage; readonly list: NodeList } {
     if (this.#parts?.ids === ids.join()) return this.#parts;
-    const act = (action: ClusterAction): void => this.#act(action);
-    this.#parts = { ids: ids.join(), stage: new Stage(ids, act), list: new NodeList(ids, act) };
+    const dispatch = (action: ClusterAction): void => this.#dispatch(action);
+    this.#parts = {
+      ids: ids.join(),
+      stage: new Stage(ids, dispatch),
+      list: new NodeList(ids, dispatch),
+    };
     this.#body.replaceChildren(this.#parts.stage.element, this.#parts.list.element);
     return this.#parts;
   }
@@ -186,7 +190,7 @@ class ClusterView {
     this.#window?.requestAnimationFrame(next);
   }
 
-  async #paused(): Promise<void> {
+  async #onPaused(): Promise<void> {
     await this.#options.onPause?.();
     this.host.dispatchEvent(new Event('input', { bubbles: true }));
   }
@@ -194,7 +198,7 @@ class ClusterView {
   #fail(error: unknown): void {
     this.#notify(error instanceof Error ? error.message : String(error), true);
     this.#form.invalidate();
-    this.#drawn = undefined;
+    this.#drawnResponse = undefined;
     void this.#options.onPause?.();
   }
 

@@ -23,22 +23,31 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
     families: protocol.families,
     logOf: (server) => {
       const { log } = (server as GroupContext).known;
-      return { length: log.size, at: (place) => keyOf(rowOf(log, String(place)) as Transaction) };
+      return { length: log.size, at: (index) => keyOf(rowOf(log, String(index)) as Transaction) };
     },
     server: (self, nodes, options) => {
       const { electionMinMs, electionMaxMs, heartbeatMs, epochs, detector } = options;
-      const known = emptyLogState;
-      const input: GroupInput = { self, nodes, epochs, known, isBack: false, ...phiInput(options) };
+      const logState = emptyLogState;
+      const input: GroupInput = {
+        self,
+        nodes,
+        epochs,
+        known: logState,
+        isBack: false,
+        ...phiInput(options),
+      };
       // Timeouts are staggered by rank, so that two nodes never lead at once while their timers are accurate.
       const rank = nodes.indexOf(self);
-      const later = rank * Math.max(electionMaxMs - electionMinMs, 1);
-      const defaultTimeout = constant(electionMinMs + later);
+      const staggerMs = rank * Math.max(electionMaxMs - electionMinMs, 1);
+      const defaultTimeout = constant(electionMinMs + staggerMs);
       return defineProcess({
         machine,
         input,
         delays: {
           silence:
-            detector === 'phi' ? phiElectionTimeout(defaultTimeout, later, later) : defaultTimeout,
+            detector === 'phi'
+              ? phiElectionTimeout(defaultTimeout, staggerMs, staggerMs)
+              : defaultTimeout,
           heartbeat: constant(heartbeatMs > 0 ? heartbeatMs : electionMinMs),
           again: constant(100),
         },

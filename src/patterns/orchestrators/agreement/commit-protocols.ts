@@ -39,13 +39,13 @@ export interface TransactionSites {
 export interface CommitProtocol {
   /** The protocol's processes on a node, with one instance per transaction. */
   families(timing: Timing): { readonly coordinator: Family; readonly participant: Family };
-  /** Builds a coordinator's input. `isAgain` is true if the coordinator had crashed or was abandoned earlier. */
-  coordinatorInput(sites: TransactionSites, isAgain: boolean): unknown;
+  /** Builds a coordinator's input. `isRecovering` is true if the coordinator had crashed or was abandoned earlier. */
+  coordinatorInput(sites: TransactionSites, isRecovering: boolean): unknown;
   participantInput(
     sites: TransactionSites,
     self: Address,
     elections: number,
-    isAgain: boolean,
+    isRecovering: boolean,
   ): unknown;
   /** Whether the others can decide without an unresponsive orchestrator. */
   readonly goesOnWithoutSilent: boolean;
@@ -56,11 +56,11 @@ type PendingCall = { readonly context: { readonly awaiting?: readonly Address[] 
 /** Marks the decision, as the protocol does, and reports it to the node's server. */
 const reportDecision = (
   decision: Decision,
-  silentOf: (args: never) => readonly Address[] = () => [],
+  unresponsiveOf: (args: never) => readonly Address[] = () => [],
 ) =>
   enqueueActions(({ context, enqueue }) => {
     enqueue.emit(mark('decided', { decision }) as never);
-    const nodes = silentOf({ context } as never).map(nodeOfAddress);
+    const nodes = unresponsiveOf({ context } as never).map(nodeOfAddress);
     enqueue.emit(
       send<DecidedMessage>('server', { type: 'DECIDED', decision, silent: nodes }) as never,
     );
@@ -84,7 +84,7 @@ const participantActions = {
 /** Every participant votes yes, because the log accepts every event. */
 const yesVoteChoices = [{ event: { type: 'CAN_COMMIT' }, immediate: true }] as const;
 
-const silentParticipants = ({ context }: { readonly context: twoPhase.CoordinatorContext }) =>
+const unresponsiveParticipants = ({ context }: { readonly context: twoPhase.CoordinatorContext }) =>
   context.participants.filter((one) => !twoPhase.hasVoted(context, one));
 
 /** Every orchestrator takes part in every transaction. */
@@ -96,11 +96,11 @@ export const twoPhaseCommit: CommitProtocol = {
         actions: {
           ...clientOverrides,
           markCommit: reportDecision('commit'),
-          markAbort: reportDecision('abort', silentParticipants),
+          markAbort: reportDecision('abort', unresponsiveParticipants),
         },
       }),
       delays: { voteTimeout: constant(100), resend: constant(100) },
-      suspects: { voteTimeout: (args) => silentParticipants(args).map(nodeOfAddress) },
+      suspects: { voteTimeout: (args) => unresponsiveParticipants(args).map(nodeOfAddress) },
       recover: (records, input) => {
         const found = twoPhase.recoveredCoordinator(records, input);
         // Recover `ended` as a decision: all participants have it, but this node's server may not have logged it yet.
@@ -117,19 +117,19 @@ export const twoPhaseCommit: CommitProtocol = {
     }),
   }),
   // A restarted coordinator without a decision in its log aborts, and notifies all participants.
-  coordinatorInput: ({ participants }, isAgain): twoPhase.CoordinatorInput => ({
+  coordinatorInput: ({ participants }, isRecovering): twoPhase.CoordinatorInput => ({
     participants,
-    ...(isAgain && { recovered: { decision: 'abort', notify: participants } }),
+    ...(isRecovering && { recovered: { decision: 'abort', notify: participants } }),
   }),
   participantInput: (
     { coordinator },
     _self,
     _elections,
-    isAgain,
+    isRecovering,
   ): twoPhaseParticipant.ParticipantInput => ({
     coordinator,
     peers: [],
-    ...(isAgain && { recovered: 'none' }),
+    ...(isRecovering && { recovered: 'none' }),
   }),
 };
 
@@ -178,14 +178,14 @@ export const threePhaseCommit: CommitProtocol = {
       recover: recoveredParticipant,
     }),
   }),
-  coordinatorInput: (sites, isAgain): threePhase.CoordinatorInput => ({
+  coordinatorInput: (sites, isRecovering): threePhase.CoordinatorInput => ({
     ...sites,
-    ...(isAgain && { recovered: 'undecided' }),
+    ...(isRecovering && { recovered: 'undecided' }),
   }),
-  participantInput: (sites, self, elections, isAgain) => ({
+  participantInput: (sites, self, elections, isRecovering) => ({
     ...sites,
     self,
     epochs: elections,
-    ...(isAgain && { recovered: { found: 'nothing' } }),
+    ...(isRecovering && { recovered: { found: 'nothing' } }),
   }),
 };

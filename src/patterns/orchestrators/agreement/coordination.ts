@@ -20,7 +20,7 @@ export interface Timing {
 /** A server's committed log: its length, and the entry at each index, from 1. */
 export interface CommittedLog {
   readonly length: number;
-  at(place: number): unknown;
+  at(index: number): unknown;
 }
 
 export interface Coordination {

@@ -152,9 +152,9 @@ function sitesOf(transaction: Transaction): TransactionSites {
  * the first node.
  */
 function hasLongestLog({ self, nodes, known, returned }: GroupContext): boolean {
-  const placeOf = (node: NodeId) => (node === self ? known.log.size : returned[node]);
-  const longest = Math.max(...nodes.map((node) => placeOf(node) ?? Number.POSITIVE_INFINITY));
-  return nodes.find((node) => placeOf(node) === longest) === self;
+  const logLengthOf = (node: NodeId) => (node === self ? known.log.size : returned[node]);
+  const longest = Math.max(...nodes.map((node) => logLengthOf(node) ?? Number.POSITIVE_INFINITY));
+  return nodes.find((node) => logLengthOf(node) === longest) === self;
 }
 
 /** Whether this node may be missing log entries, because it crashed or was removed from the group. */
@@ -168,19 +168,19 @@ export function groupRules(protocol: CommitProtocol) {
   };
 
   /** Starts this node's coordinator or participant, replacing the previous one. */
-  function take(
+  function startRole(
     enqueue: Enqueue,
     { self, epochs, process }: GroupContext,
     transaction: Transaction,
-    isAgain: boolean,
+    isRecovering: boolean,
   ): string {
     const sites = sitesOf(transaction);
     const key = keyOf(transaction);
     const family = transaction.members[0] === self ? 'coordinator' : 'participant';
     const input =
       family === 'coordinator'
-        ? protocol.coordinatorInput(sites, isAgain)
-        : protocol.participantInput(sites, `${self}/${family}/${key}`, epochs, isAgain);
+        ? protocol.coordinatorInput(sites, isRecovering)
+        : protocol.participantInput(sites, `${self}/${family}/${key}`, epochs, isRecovering);
     if (process !== null) enqueue.emit(stop(...process));
     enqueue.emit(start(family, key, input));
     enqueue.assign({ process: [family, key] });
@@ -224,12 +224,12 @@ export function groupRules(protocol: CommitProtocol) {
         known.doubt !== null && keyOf(preparedTransaction({ event })) === keyOf(known.doubt),
       isNext: ({ context: { known, held }, event }) => {
         const transaction = preparedTransaction({ event });
-        const most = known.log.size + (known.doubt === null ? 1 : 2);
+        const maxIndex = known.log.size + (known.doubt === null ? 1 : 2);
         return (
           isLater(transaction, held ?? known.latest) &&
           transaction.epoch >= known.epoch &&
           transaction.place > known.log.size &&
-          transaction.place <= most
+          transaction.place <= maxIndex
         );
       },
       canTakeHeld: ({ context: { held, known } }) => held !== null && known.doubt === null,
@@ -249,7 +249,7 @@ export function groupRules(protocol: CommitProtocol) {
         notifyJournal(enqueue, transactionsAfter(known.log, 0)),
       ),
       resume: enqueueActions(({ context, enqueue }) => {
-        take(enqueue, context, context.known.doubt as Transaction, true);
+        startRole(enqueue, context, context.known.doubt as Transaction, true);
       }),
       /** Becomes leader in a new epoch. The epoch is persisted first, so that none is used twice. */
       lead: enqueueActions(({ context, enqueue }) => {
@@ -276,14 +276,14 @@ export function groupRules(protocol: CommitProtocol) {
       })),
       begin: enqueueActions(({ context, enqueue }) => {
         const { known, own: epoch, waiting: commands, members } = context;
-        const place = known.log.size + 1;
+        const index = known.log.size + 1;
         const { latest } = known;
-        const isSame = latest?.epoch === epoch && latest.place === place;
+        const isSame = latest?.epoch === epoch && latest.place === index;
         const attempt = isSame ? latest.attempt + 1 : 0;
-        const transaction = { epoch, place, attempt, commands, members };
+        const transaction = { epoch, place: index, attempt, commands, members };
         enqueue.assign({ known: beginTransaction(known, transaction), waiting: [] });
         enqueue.emit(write({ record: 'begun', transaction }, 'forced'));
-        const coordinator = take(enqueue, context, transaction, false);
+        const coordinator = startRole(enqueue, context, transaction, false);
         enqueue.emit(send(coordinator, { type: 'BEGIN' }));
         enqueue.emit(send<Prepare>(otherMembers(context), { type: 'PREPARE', transaction }));
       }),
@@ -308,7 +308,7 @@ export function groupRules(protocol: CommitProtocol) {
         });
         // This write need not be forced: it becomes durable with the forced write of the vote.
         enqueue.emit(write({ record: 'begun', transaction }, 'unforced'));
-        const participant = take(enqueue, context, transaction, false);
+        const participant = startRole(enqueue, context, transaction, false);
         enqueue.emit(send(participant, { type: 'PREPARE' }));
       }),
       dropHeld: assign({ held: null }),
@@ -351,8 +351,8 @@ export function groupRules(protocol: CommitProtocol) {
           const [at] = transactionsAfter(log, place - 1);
           return place === 0 || (at !== undefined && keyOf(at) === last);
         };
-        const welcome = joining.filter(isSameLog).map(({ from }) => nodeOfAddress(from));
-        const members = [...new Set([...context.members, ...welcome])];
+        const admitted = joining.filter(isSameLog).map(({ from }) => nodeOfAddress(from));
+        const members = [...new Set([...context.members, ...admitted])];
         for (const join of joining)
           if (isSameLog(join)) {
             const transactions = transactionsAfter(log, join.place);
@@ -362,17 +362,17 @@ export function groupRules(protocol: CommitProtocol) {
       }),
       learn: enqueueActions(({ context, event, enqueue }) => {
         const { epoch, members, transactions } = event as Admit;
-        const news = transactions.filter(({ place }) => place > context.known.log.size);
+        const newTransactions = transactions.filter(({ place }) => place > context.known.log.size);
         if (context.process !== null) enqueue.emit(stop(...context.process));
-        enqueue.emit(write({ record: 'learned', transactions: news }, 'forced'));
+        enqueue.emit(write({ record: 'learned', transactions: newTransactions }, 'forced'));
         enqueue.assign({
-          known: { ...applyLearned(context.known, news), epoch },
+          known: { ...applyLearned(context.known, newTransactions), epoch },
           members,
           isBack: false,
           process: null,
           held: null,
         });
-        notifyJournal(enqueue, news);
+        notifyJournal(enqueue, newTransactions);
       }),
       noteApart: emit(mark('apart')),
       /** Announces a restart with the log length or, if a transaction is in doubt, queries its outcome first. */

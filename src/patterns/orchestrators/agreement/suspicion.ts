@@ -61,16 +61,16 @@ export function suspicionTimeoutMs(
   heartbeats: Heartbeats | undefined,
   { threshold, heartbeatMs, pauseMs }: PhiOptions,
 ): number {
-  const known = heartbeats?.intervalsMs ?? [];
-  const first = known.length < windowSize ? [0.75 * heartbeatMs, 1.25 * heartbeatMs] : [];
-  const count = first.length + known.length;
-  let [sum, squares] = [0, 0];
+  const intervalsMs = heartbeats?.intervalsMs ?? [];
+  const first = intervalsMs.length < windowSize ? [0.75 * heartbeatMs, 1.25 * heartbeatMs] : [];
+  const count = first.length + intervalsMs.length;
+  let [sum, sumOfSquares] = [0, 0];
   for (const one of first) sum += one;
-  for (const one of known) sum += one;
+  for (const one of intervalsMs) sum += one;
   const mean = sum / count;
-  for (const one of first) squares += (one - mean) ** 2;
-  for (const one of known) squares += (one - mean) ** 2;
-  const deviation = Math.max(Math.sqrt(squares / count), heartbeatMs / 10);
+  for (const one of first) sumOfSquares += (one - mean) ** 2;
+  for (const one of intervalsMs) sumOfSquares += (one - mean) ** 2;
+  const deviation = Math.max(Math.sqrt(sumOfSquares / count), heartbeatMs / 10);
   return mean + zScoreOf(threshold) * deviation + pauseMs;
 }
 
@@ -121,10 +121,10 @@ export const recordHeartbeat = (isHeartbeat: (event: never) => boolean, action?:
  * jitter so that no two servers start an election together.
  */
 export const phiElectionTimeout =
-  (defaultTimeout: Distribution, ...[leastMs, mostMs]: readonly [number, number]) =>
+  (defaultTimeout: Distribution, ...[minMs, maxMs]: readonly [number, number]) =>
   ({ context }: { readonly context: unknown }): Distribution => {
     const { phi, pulse } = context as PhiContext;
     if (phi === undefined || pulse === undefined) return defaultTimeout;
     const suspectedMs = suspicionTimeoutMs(pulse, phi);
-    return uniform(suspectedMs + leastMs, suspectedMs + mostMs);
+    return uniform(suspectedMs + minMs, suspectedMs + maxMs);
   };

@@ -58,27 +58,31 @@ export function isLater(one: Transaction, other: Transaction | null): boolean {
   return one.attempt > other.attempt;
 }
 
-export function beginTransaction(known: LogState, transaction: Transaction): LogState {
-  const epoch = Math.max(known.epoch, transaction.epoch);
-  return { ...known, doubt: transaction, latest: transaction, epoch };
+export function beginTransaction(state: LogState, transaction: Transaction): LogState {
+  const epoch = Math.max(state.epoch, transaction.epoch);
+  return { ...state, doubt: transaction, latest: transaction, epoch };
 }
 
-export function applyDecision(known: LogState, decision: Decision): LogState {
-  const { log, doubt } = known;
-  if (doubt === null) return known;
-  const isIn = decision === 'commit';
-  return { ...known, doubt: null, log: isIn ? withRow(log, String(doubt.place), doubt) : log };
+export function applyDecision(state: LogState, decision: Decision): LogState {
+  const { log, doubt } = state;
+  if (doubt === null) return state;
+  const isCommitted = decision === 'commit';
+  return {
+    ...state,
+    doubt: null,
+    log: isCommitted ? withRow(log, String(doubt.place), doubt) : log,
+  };
 }
 
 /**
  * Adds the transactions that others have decided. This resolves any doubt: a transaction that is not among them was
  * aborted.
  */
-export function applyLearned(known: LogState, transactions: readonly Transaction[]): LogState {
-  let { log } = known;
+export function applyLearned(state: LogState, transactions: readonly Transaction[]): LogState {
+  let { log } = state;
   for (const one of transactions)
     if (one.place === log.size + 1) log = withRow(log, String(one.place), one);
-  return { ...known, log, doubt: null, latest: transactions.at(-1) ?? known.latest };
+  return { ...state, log, doubt: null, latest: transactions.at(-1) ?? state.latest };
 }
 
 /**
@@ -98,13 +102,13 @@ export function resolutionOf(
 
 /** Recovers the log state from the disk after a crash. */
 export function recoverLogState(records: readonly GroupRecord[]): LogState {
-  let known = emptyLogState;
+  let state = emptyLogState;
   for (const one of records)
-    if (one.record === 'leads') known = { ...known, epoch: Math.max(known.epoch, one.epoch) };
-    else if (one.record === 'begun') known = beginTransaction(known, one.transaction);
-    else if (one.record === 'decided') known = applyDecision(known, one.decision);
-    else known = applyLearned(known, one.transactions);
-  return known;
+    if (one.record === 'leads') state = { ...state, epoch: Math.max(state.epoch, one.epoch) };
+    else if (one.record === 'begun') state = beginTransaction(state, one.transaction);
+    else if (one.record === 'decided') state = applyDecision(state, one.decision);
+    else state = applyLearned(state, one.transactions);
+  return state;
 }
 
 /** The transactions after a log index. */

@@ -21,7 +21,7 @@ export interface Counts {
 }
 
 type Role = 'participant' | 'acceptor' | 'leader';
-interface Place {
+interface ProcessPlacement {
   readonly role: Role;
   readonly node: NodeId;
 }
@@ -29,7 +29,11 @@ interface Place {
 /** Each process and its node: participants, then acceptors, then leaders. */
 function processPlacements(placement: Placement, { participants, acceptors, leaders }: Counts) {
   const isColocated = placement === 'co-located';
-  const list = (role: Role, count: number, node: (index: number) => NodeId): readonly Place[] =>
+  const list = (
+    role: Role,
+    count: number,
+    node: (index: number) => NodeId,
+  ): readonly ProcessPlacement[] =>
     Array.from({ length: count }, (_, index) => ({ role, node: node(index + 1) }));
   const participant = (index: number): NodeId => `p${index}`;
   const acceptor = (index: number): NodeId =>
@@ -50,11 +54,12 @@ function processPlacements(placement: Placement, { participants, acceptors, lead
 /** The address of each process. A process that is alone on its node has the node's name as its address. */
 export function sitesOf(placement: Placement, counts: Counts): Sites {
   const all = processPlacements(placement, counts);
-  const shared = ({ node }: Place): boolean => all.filter((one) => one.node === node).length > 1;
+  const shared = ({ node }: ProcessPlacement): boolean =>
+    all.filter((one) => one.node === node).length > 1;
   const addresses = (role: Role): readonly Address[] =>
     all
-      .filter((place) => place.role === role)
-      .map((place) => (shared(place) ? `${place.node}/${role}` : place.node));
+      .filter((entry) => entry.role === role)
+      .map((entry) => (shared(entry) ? `${entry.node}/${role}` : entry.node));
   return {
     participants: addresses('participant'),
     acceptors: addresses('acceptor'),
@@ -66,18 +71,18 @@ export function sitesOf(placement: Placement, counts: Counts): Sites {
 export function hostNodes(
   placement: Placement,
   counts: Counts,
-  make: Readonly<Record<Role, (index: number) => Process>>,
+  factories: Readonly<Record<Role, (index: number) => Process>>,
 ): Record<string, Process | Node> {
-  const made: Record<string, Record<string, Process>> = {};
+  const processesByNode: Record<string, Record<string, Process>> = {};
   const next: Record<Role, number> = { participant: 0, acceptor: 0, leader: 0 };
   for (const { role, node } of processPlacements(placement, counts)) {
-    made[node] = { ...made[node], [role]: make[role](next[role]) };
+    processesByNode[node] = { ...processesByNode[node], [role]: factories[role](next[role]) };
     next[role] += 1;
   }
   return Object.fromEntries(
-    Object.entries(made).map(([node, processes]) => {
-      const [only, ...more] = Object.values(processes);
-      return [node, more.length === 0 ? (only as Process) : defineNode({ processes })];
+    Object.entries(processesByNode).map(([node, processes]) => {
+      const [first, ...rest] = Object.values(processes);
+      return [node, rest.length === 0 ? (first as Process) : defineNode({ processes })];
     }),
   );
 }

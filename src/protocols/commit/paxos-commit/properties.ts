@@ -74,8 +74,11 @@ const hasProposed = (view: CommitView, participant: Address): boolean => {
 function isReportedByAll(view: CommitView, instance: Address, value: Value): boolean {
   const votes = acceptors(view).map(({ address }) => {
     const last = view.records(address).durable.at(-1) as AcceptorRecord | undefined;
-    const voted = last?.values[instance];
-    return { ballot: voted === undefined ? noBallot : (last?.maxVBal ?? noBallot), voted };
+    const votedValue = last?.values[instance];
+    return {
+      ballot: votedValue === undefined ? noBallot : (last?.maxVBal ?? noBallot),
+      voted: votedValue,
+    };
   });
   // A majority could miss the value if some vote without it has a ballot at least as high as all of that majority's.
   return votes.every(
@@ -179,22 +182,24 @@ export function blocked(view: CommitView): string | undefined {
   );
   if (waiting.length === 0 || !waiting.every((process) => process.in('prepared'))) return undefined;
   const all = acceptors(view);
-  const connected = (a: ProcessView, b: ProcessView): boolean => {
+  const areConnected = (a: ProcessView, b: ProcessView): boolean => {
     const [from, to] = [nodeOfAddress(a.address), nodeOfAddress(b.address)];
     return a.up && b.up && (from === to || reaches(view, from, to));
   };
-  const able = leaders(view).filter(
+  const viableLeaders = leaders(view).filter(
     (leader) =>
       leader.up &&
       (hasDecided(leader) ||
-        all.filter((acceptor) => connected(leader, acceptor)).length >= quorumOf(all.length)),
+        all.filter((acceptor) => areConnected(leader, acceptor)).length >= quorumOf(all.length)),
   );
-  const reached = able.filter((leader) => waiting.some((process) => connected(process, leader)));
+  const reached = viableLeaders.filter((leader) =>
+    waiting.some((process) => areConnected(process, leader)),
+  );
   if (reached.length > 0)
     return reached.every((leader) => hasNoBallotLeft(view, leader))
       ? 'no leader that is reached has a ballot left'
       : undefined;
-  const [are, reach] = waiting.length === 1 ? ['is', 'reaches'] : ['are', 'reach'];
+  const [beVerb, reachVerb] = waiting.length === 1 ? ['is', 'reaches'] : ['are', 'reach'];
   const names = waiting.map(({ address }) => address).join(', ');
-  return `${names} ${are} in doubt and ${reach} no leader that reaches a majority of the acceptors`;
+  return `${names} ${beVerb} in doubt and ${reachVerb} no leader that reaches a majority of the acceptors`;
 }

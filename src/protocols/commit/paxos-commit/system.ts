@@ -67,47 +67,47 @@ export const paxosCommit = defineSystem({
     const counts = { participants, acceptors: 2 * acceptorFailures + 1, leaders };
     const sites = sitesOf(placement, counts);
     const [initiator = '', firstLeader = ''] = [sites.participants[0], sites.leaders[0]];
-    const byVote = placement === 'leader-is-acceptor';
+    const beginsByVote = placement === 'leader-is-acceptor';
     return hostNodes(placement, counts, {
       participant: (index) => {
-        const own: ParticipantInput = {
+        const input: ParticipantInput = {
           ...sites,
           self: sites.participants[index] ?? '',
-          beginsByVote: byVote,
+          beginsByVote,
         };
         return defineProcess({
           machine: participant,
-          input: own,
+          input,
           delays: { patience: constant(200), doubt: constant(150) },
           suspects: { patience: [initiator, firstLeader].map(nodeOfAddress) },
           choices: voteChoices({ participants, votes }, index + 1),
           operations: index === 0 ? [{ type: 'BEGIN' }] : [],
-          recover: (records) => ({ ...own, recovered: records.at(-1)?.record ?? 'nothing' }),
+          recover: (records) => ({ ...input, recovered: records.at(-1)?.record ?? 'nothing' }),
         });
       },
       acceptor: (index) => {
-        const own: AcceptorInput = {
+        const input: AcceptorInput = {
           participants: sites.participants,
           learners: learners === 'leader' ? [firstLeader] : sites.participants,
           bundled,
-          beginsAt: byVote && index === 0 ? [firstLeader] : [],
+          beginsAt: beginsByVote && index === 0 ? [firstLeader] : [],
         };
         return defineProcess({
           machine: acceptor,
-          input: own,
+          input,
           recover: (records) => {
             const last = records.at(-1);
-            return last === undefined ? own : { ...own, recovered: last };
+            return last === undefined ? input : { ...input, recovered: last };
           },
         });
       },
       leader: (index) => {
-        const own: LeaderInput = { ...sites, index, learns: learners === 'leader', ballots };
+        const input: LeaderInput = { ...sites, index, learns: learners === 'leader', ballots };
         return defineProcess({
           machine: leader,
-          input: own,
+          input,
           delays: { voteTimeout: constant(100), resend: constant(50) },
-          recover: (records) => ({ ...own, recovered: records.at(-1)?.ballot ?? 0 }),
+          recover: (records) => ({ ...input, recovered: records.at(-1)?.ballot ?? 0 }),
         });
       },
     });

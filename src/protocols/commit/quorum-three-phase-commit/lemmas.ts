@@ -63,7 +63,7 @@ const writeAhead = writeAheadLemma<Message, ParticipantRecord>(
 );
 
 const isJoined = (epoch: number, durable: readonly ParticipantRecord[]): boolean =>
-  epochsOf(durable).some((own) => own >= epoch);
+  epochsOf(durable).some((loggedEpoch) => loggedEpoch >= epoch);
 
 const writeAheadWithEpochs = writeAheadLemma<Message, ParticipantRecord>(
   'A participant in doubt has its move and its epoch on disk before it sends a message that depends on them.',

@@ -59,10 +59,10 @@ function electionTimeoutOf(
   index: number,
   timeouts: string,
 ): Delay<typeof participant> {
-  const atFirst = 200 + 100 * index;
-  if (timeouts === 'fixed') return constant(atFirst);
+  const initialMs = 200 + 100 * index;
+  if (timeouts === 'fixed') return constant(initialMs);
   return ({ context: { epoch } }) =>
-    constant(atFirst * 2 ** Math.min(roundOf(sites, epoch), maxDoublings));
+    constant(initialMs * 2 ** Math.min(roundOf(sites, epoch), maxDoublings));
 }
 
 /** Caps the exponential back-off at a factor of 1024, which gives minutes. Without a cap it would overflow. */
@@ -100,10 +100,10 @@ export function nodesOf(
       recover: (records) => ({ ...sites, ...quorums, recovered: recoverCoordinator(records) }),
     }),
     ...replicate('p', participants, (id, index) => {
-      const own: ParticipantInput = { ...sites, ...quorums, self: id, elections };
+      const input: ParticipantInput = { ...sites, ...quorums, self: id, elections };
       return defineProcess({
         machine,
-        input: own,
+        input,
         delays: {
           patience: constant(200),
           suspicion: electionTimeoutOf(sites, index, timeouts),
@@ -118,7 +118,7 @@ export function nodesOf(
             context.participants.filter((one) => context.reports[one] === undefined),
         },
         choices: voteChoices({ participants, votes }, index),
-        recover: (records) => ({ ...own, recovered: recoverParticipant(records) }),
+        recover: (records) => ({ ...input, recovered: recoverParticipant(records) }),
       });
     }),
   };

@@ -70,8 +70,8 @@ const otherSites = (context: ParticipantContext): readonly Address[] => [
 ];
 const unacknowledged = (context: ParticipantContext): readonly Address[] =>
   peers(context).filter((one) => !context.acknowledged.includes(one));
-const isReported = (context: ParticipantContext, standing: Report['standing']): boolean =>
-  Object.values(context.reports).some((report) => report.standing === standing);
+const isReported = (context: ParticipantContext, phase: Report['standing']): boolean =>
+  Object.values(context.reports).some((report) => report.standing === phase);
 
 export const participantRules = setup({
   types: {
@@ -197,8 +197,13 @@ export const participantRules = setup({
   },
 });
 
-const sendReport = (event: Event, standing: Report['standing'], attempt: number) =>
-  send(senderOf(event), { type: 'STATE' as const, epoch: eventEpoch(event), standing, attempt });
+const sendReport = (event: Event, phase: Report['standing'], attempt: number) =>
+  send(senderOf(event), {
+    type: 'STATE' as const,
+    epoch: eventEpoch(event),
+    standing: phase,
+    attempt,
+  });
 
 /** Adds a report, keeping participant order so that equal sets of reports compare equal. */
 function sortReports({ participants, reports }: ParticipantContext, from: Address, report: Report) {

@@ -17,7 +17,9 @@ function connectedComponents(view: CommitView): readonly (readonly Participant[]
   const up = participants(view).filter((one): one is Participant => one.up);
   return up
     .map((one) => up.filter(({ address }) => reaches(view, one.address, address)))
-    .filter((some) => some.every((a) => some.every((b) => reaches(view, a.address, b.address))));
+    .filter((subset) =>
+      subset.every((a) => subset.every((b) => reaches(view, a.address, b.address))),
+    );
 }
 
 /** Whether a decision is a failure or a repair. The properties below must hold without either. */
@@ -104,6 +106,6 @@ export const blockedUnder =
         return undefined;
     }
     const names = waiting.map(({ address }) => address).join(', ');
-    const are = waiting.length === 1 ? 'is' : 'are';
-    return `${names} ${are} in doubt, and neither a commit nor an abort quorum is in reach`;
+    const verb = waiting.length === 1 ? 'is' : 'are';
+    return `${names} ${verb} in doubt, and neither a commit nor an abort quorum is in reach`;
   };

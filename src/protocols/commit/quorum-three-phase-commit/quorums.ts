@@ -48,8 +48,8 @@ export function weightsOf(
   text: string,
 ): Readonly<Record<Address, number>> {
   const numbers = text.trim() === '' ? participants.map(() => 1) : text.split(',').map(Number);
-  const areWhole = numbers.every((one) => Number.isInteger(one) && one >= 0);
-  if (numbers.length !== participants.length || !areWhole || numbers.every((one) => one === 0))
+  const areIntegers = numbers.every((one) => Number.isInteger(one) && one >= 0);
+  if (numbers.length !== participants.length || !areIntegers || numbers.every((one) => one === 0))
     throw new UserError(
       `parameter weights is "${text}"; it must be ${participants.length} whole numbers, one for each participant and at least one above 0, such as "${participants.map(() => 1).join(',')}"`,
     );

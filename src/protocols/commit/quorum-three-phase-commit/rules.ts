@@ -16,12 +16,9 @@ export interface Rules {
   aborts(reports: Reports, quorums: Quorums): boolean;
 }
 
-const sitesInState = (
-  reports: Reports,
-  ...standings: readonly DurablePhase[]
-): readonly Address[] =>
+const sitesInState = (reports: Reports, ...phases: readonly DurablePhase[]): readonly Address[] =>
   Object.keys(reports).filter((one) =>
-    (standings as readonly string[]).includes(reports[one]?.standing ?? ''),
+    (phases as readonly string[]).includes(reports[one]?.standing ?? ''),
   );
 
 /** Skeen: a pre-committed participant never becomes pre-aborted, nor the other way round. */

@@ -7,7 +7,7 @@ import type { Address } from '../../../model/machine/effects.ts';
 export type LocalState = 'uncertain' | 'committable' | 'committed' | 'aborted';
 
 /** A site's epoch, and the sites that it believes to be operational (its UP set). */
-export interface Standing {
+export interface Membership {
   /** 0 under the first coordinator; each election has a higher one. */
   readonly epoch: number;
   readonly up: readonly Address[];
@@ -26,13 +26,13 @@ export type Message =
   | { readonly type: 'COMMIT' }
   | { readonly type: 'ABORT' }
   /** An elected coordinator's request for the states of the sites that it believes to be operational. */
-  | ({ readonly type: 'STATE_REQUEST' } & Standing)
+  | ({ readonly type: 'STATE_REQUEST' } & Membership)
   /** The response to STATE_REQUEST, sent to the coordinator of `epoch`. */
   | { readonly type: 'STATE'; readonly epoch: number; readonly state: LocalState }
   /** A request for the decision, which may have been lost, from a participant in doubt to its current coordinator. */
   | { readonly type: 'INQUIRE' }
   /** Broadcast by a site that recovered in doubt: it is not operational, and requests the decision. */
-  | ({ readonly type: 'RECOVERING' } & Standing);
+  | ({ readonly type: 'RECOVERING' } & Membership);
 
 /** Records of the first coordinator. `commit` is its commit point. */
 export type CoordinatorRecord = { readonly record: 'commit' } | { readonly record: 'abort' };
@@ -42,6 +42,6 @@ export type ParticipantRecord =
   | { readonly record: 'prepared' }
   /** Not forced. It becomes durable with the `standing` record that a site forces when it detects a failure. */
   | { readonly record: 'pre-commit' }
-  | ({ readonly record: 'standing' } & Standing)
+  | ({ readonly record: 'standing' } & Membership)
   | { readonly record: 'commit' }
   | { readonly record: 'abort' };

@@ -13,11 +13,11 @@ import {
 import type { Decision } from '../properties.ts';
 import { participantActions, participantGuards } from '../steps.ts';
 import { senderOf } from '../votes.ts';
-import type { LocalState, Message, ParticipantRecord, Standing } from './messages.ts';
+import type { LocalState, Membership, Message, ParticipantRecord } from './messages.ts';
 import {
   lastSiteToFail,
   leaderOf,
-  mergeStanding,
+  mergeMembership,
   type RecoveredSites,
   type Sites,
   withoutSite,
@@ -26,7 +26,7 @@ import {
 /** The state recovered from the log after a crash. */
 export type Recovered =
   | { readonly found: Decision | 'nothing' }
-  | ({ readonly found: 'doubt'; readonly committable: boolean } & Standing);
+  | ({ readonly found: 'doubt'; readonly committable: boolean } & Membership);
 
 export interface ParticipantInput extends Sites {
   readonly self: Address;
@@ -36,7 +36,7 @@ export interface ParticipantInput extends Sites {
   readonly recovered?: Recovered;
 }
 
-export interface ParticipantContext extends Sites, Standing {
+export interface ParticipantContext extends Sites, Membership {
   readonly self: Address;
   readonly epochs: number;
   readonly committable: boolean;
@@ -60,7 +60,7 @@ type Event =
 
 const otherParticipants = ({ self, participants }: ParticipantContext): readonly Address[] =>
   participants.filter((one) => one !== self);
-const standingOf = ({ epoch, up }: Standing): Standing => ({ epoch, up });
+const membershipOf = ({ epoch, up }: Membership): Membership => ({ epoch, up });
 const localState = ({ committable }: ParticipantContext): LocalState =>
   committable ? 'committable' : 'uncertain';
 const isReported = ({ context }: { readonly context: ParticipantContext }, state: LocalState) =>
@@ -124,13 +124,13 @@ export const participantRules = setup({
      * fail.
      */
     forceStanding: emit(({ context }) =>
-      write({ record: 'standing' as const, ...standingOf(context) }, 'forced'),
+      write({ record: 'standing' as const, ...membershipOf(context) }, 'forced'),
     ),
     join: assign(({ context, event }) =>
-      event.type === 'STATE_REQUEST' ? mergeStanding(context, event) : {},
+      event.type === 'STATE_REQUEST' ? mergeMembership(context, event) : {},
     ),
     writeStanding: emit(({ context }) =>
-      write({ record: 'standing' as const, ...standingOf(context) }, 'unforced'),
+      write({ record: 'standing' as const, ...membershipOf(context) }, 'unforced'),
     ),
     reportState: emit(({ context, event }) => sendReport(event, localState(context))),
     reportCommitted: emit(({ event }) => sendReport(event, 'committed')),
@@ -140,7 +140,7 @@ export const participantRules = setup({
       awaiting: context.up.filter((site) => site !== context.self),
     })),
     requestStates: emit(({ context }) =>
-      send(context.awaiting, { type: 'STATE_REQUEST', ...standingOf(context) }),
+      send(context.awaiting, { type: 'STATE_REQUEST', ...membershipOf(context) }),
     ),
     collect: assign(({ context, event }) =>
       event.type === 'STATE'
@@ -165,21 +165,21 @@ export const participantRules = setup({
     sendCommit: emit(({ context }) => send(otherParticipants(context), { type: 'COMMIT' })),
     sendAbort: emit(({ context }) => send(otherParticipants(context), { type: 'ABORT' })),
     beginRecovery: assign({
-      returned: ({ context }) => ({ [context.self]: standingOf(context) }),
+      returned: ({ context }) => ({ [context.self]: membershipOf(context) }),
     }),
     announceRecovery: emit(({ context }) =>
       send([context.coordinator, ...otherParticipants(context)], {
         type: 'RECOVERING',
-        ...standingOf(context),
+        ...membershipOf(context),
       }),
     ),
     answerRecovering: emit(({ context, event }) =>
-      send(senderOf(event), { type: 'RECOVERING', ...standingOf(context) }),
+      send(senderOf(event), { type: 'RECOVERING', ...membershipOf(context) }),
     ),
     noteReturned: assign({
       returned: ({ context, event }) =>
         event.type === 'RECOVERING'
-          ? { ...context.returned, [event.from]: standingOf(event) }
+          ? { ...context.returned, [event.from]: membershipOf(event) }
           : context.returned,
     }),
   },
@@ -210,8 +210,8 @@ export function recoveredParticipant(
     return { ...input, recovered: { found: last.record } };
   if (!records.some(({ record }) => record === 'prepared'))
     return { ...input, recovered: { found: 'nothing' } };
-  let own: Standing = { epoch: 0, up: [input.coordinator, ...input.participants] };
-  for (const one of records) if (one.record === 'standing') own = standingOf(one);
+  let initial: Membership = { epoch: 0, up: [input.coordinator, ...input.participants] };
+  for (const one of records) if (one.record === 'standing') initial = membershipOf(one);
   const committable = records.some(({ record }) => record === 'pre-commit');
-  return { ...input, recovered: { found: 'doubt', committable, ...own } };
+  return { ...input, recovered: { found: 'doubt', committable, ...initial } };
 }

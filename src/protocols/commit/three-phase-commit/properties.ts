@@ -34,10 +34,10 @@ export function blocked(view: CommitView): string | undefined {
   for (const process of view.all) {
     if (!isWaiting(process)) continue;
     if (!process.in('recovering')) return undefined;
-    const informed = view.all.some(
+    const reachesDecidedSite = view.all.some(
       (other) => reaches(view, process.address, other.address) && hasDecided(other),
     );
-    if (informed) return undefined;
+    if (reachesDecidedSite) return undefined;
     waiting.push(process.address);
   }
   if (waiting.length === 0) return undefined;
@@ -45,7 +45,7 @@ export function blocked(view: CommitView): string | undefined {
     ({ address, up }) => !up || waiting.some((one) => !reaches(view, one, address)),
   );
   if (missing.length === 0) return undefined;
-  const are = waiting.length === 1 ? 'is' : 'are';
+  const verb = waiting.length === 1 ? 'is' : 'are';
   const names = missing.map(({ address }) => address).join(', ');
-  return `${waiting.join(', ')} ${are} back in doubt and ${names} may have failed last`;
+  return `${waiting.join(', ')} ${verb} back in doubt and ${names} may have failed last`;
 }

@@ -61,10 +61,10 @@ export const threePhaseCommit = defineSystem({
         recover: recoveredCoordinator,
       }),
       ...replicate('p', participants, (id, index) => {
-        const own: ParticipantInput = { ...sites, self: id, epochs };
+        const input: ParticipantInput = { ...sites, self: id, epochs };
         return defineProcess({
           machine: participant,
-          input: own,
+          input,
           delays: {
             patience: constant(200),
             suspicion: constant(300),

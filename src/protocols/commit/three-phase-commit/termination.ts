@@ -3,7 +3,7 @@
  * (Skeen 1981, 1983; Bernstein, Hadzilacos and Goodman 1987, section 7.5).
  */
 import type { Address } from '../../../model/machine/effects.ts';
-import type { Standing } from './messages.ts';
+import type { Membership } from './messages.ts';
 
 /** The participants, in the order in which they are elected. */
 export interface Sites {
@@ -21,7 +21,7 @@ export function leaderOf({ coordinator, participants }: Sites, epoch: number): A
  * Removes a failed site from the UP set. If it was the coordinator, the next epoch is that of the next participant in
  * the set, which always contains the site itself.
  */
-export function withoutSite(sites: Sites, { epoch, up }: Standing, failed: Address): Standing {
+export function withoutSite(sites: Sites, { epoch, up }: Membership, failed: Address): Membership {
   const left = up.filter((site) => site !== failed);
   if (failed !== leaderOf(sites, epoch)) return { epoch, up: left };
   if (!sites.participants.some((site) => left.includes(site)))
@@ -32,12 +32,12 @@ export function withoutSite(sites: Sites, { epoch, up }: Standing, failed: Addre
 }
 
 /** Merges the site's epoch and UP set with those of a coordinator of the same or a later epoch. */
-export function mergeStanding(own: Standing, called: Standing): Standing {
-  return { epoch: called.epoch, up: own.up.filter((site) => called.up.includes(site)) };
+export function mergeMembership(local: Membership, received: Membership): Membership {
+  return { epoch: received.epoch, up: local.up.filter((site) => received.up.includes(site)) };
 }
 
 /** The recovered states of the sites that have restarted. */
-export type RecoveredSites = Readonly<Record<Address, Standing>>;
+export type RecoveredSites = Readonly<Record<Address, Membership>>;
 
 /**
  * After a total failure: the site that may decide from its own log. Undefined until the recovered sites include every
@@ -47,12 +47,14 @@ export type RecoveredSites = Readonly<Record<Address, Standing>>;
  */
 export function lastSiteToFail(sites: Sites, returned: RecoveredSites): Address | undefined {
   const all = [sites.coordinator, ...sites.participants];
-  const back = all.filter((site) => returned[site] !== undefined);
-  const standing = (site: Address): Standing => returned[site] as Standing;
-  const maybeLast = all.filter((site) => back.every((one) => standing(one).up.includes(site)));
-  if (!maybeLast.every((site) => back.includes(site))) return undefined;
-  const highest = Math.max(...back.map((site) => standing(site).epoch));
-  const latest = back.filter((site) => standing(site).epoch === highest);
+  const restarted = all.filter((site) => returned[site] !== undefined);
+  const membershipOf = (site: Address): Membership => returned[site] as Membership;
+  const maybeLast = all.filter((site) =>
+    restarted.every((one) => membershipOf(one).up.includes(site)),
+  );
+  if (!maybeLast.every((site) => restarted.includes(site))) return undefined;
+  const highest = Math.max(...restarted.map((site) => membershipOf(site).epoch));
+  const latest = restarted.filter((site) => membershipOf(site).epoch === highest);
   const leader = leaderOf(sites, highest);
   return latest.includes(leader) ? leader : latest[0];
 }

@@ -39,7 +39,7 @@ const claims: readonly Claim[] = [
 ];
 
 /** Claims with one read-only participant, and with only read-only participants. */
-const claimsOfReaders: readonly Claim[] = [
+const readOnlyClaims: readonly Claim[] = [
   {
     says: 'live and non-trivial without faults, if timeouts are accurate',
     parameters: { participants: 2 },
@@ -118,7 +118,7 @@ function withReader({ system, title, lost }: (typeof variants)[number]): CommitP
     parameters: { cooperative: true, readers: 1 },
     // A coordinator that has lost its participant list presumes commit for participants that have not voted yet.
     claims: [
-      ...claimsOfReaders,
+      ...readOnlyClaims,
       lostDiskClaim(lost === violatedByReversal ? [...lost, 'AC3 commit validity'] : lost, 2),
     ],
   };

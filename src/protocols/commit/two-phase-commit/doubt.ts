@@ -21,10 +21,12 @@ export function blockedInDoubt(view: CommitView): string | undefined {
   const missing = new Set<Address>();
   for (const one of inDoubt) if (!collectMissing(view, one, missing)) return undefined;
   if (missing.size === 0) return undefined;
-  const whom = view.all.filter(({ address }) => missing.has(address));
-  const why = whom.map(({ address }) => `${address} is ${view.isUp(address) ? 'cut off' : 'down'}`);
-  const are = inDoubt.length === 1 ? 'is' : 'are';
-  return `${inDoubt.map(({ address }) => address).join(', ')} ${are} in doubt and ${why.join(', ')}`;
+  const missingSites = view.all.filter(({ address }) => missing.has(address));
+  const reasons = missingSites.map(
+    ({ address }) => `${address} is ${view.isUp(address) ? 'cut off' : 'down'}`,
+  );
+  const verb = inDoubt.length === 1 ? 'is' : 'are';
+  return `${inDoubt.map(({ address }) => address).join(', ')} ${verb} in doubt and ${reasons.join(', ')}`;
 }
 
 /**
@@ -33,18 +35,18 @@ export function blockedInDoubt(view: CommitView): string | undefined {
  */
 function collectMissing(view: CommitView, from: ProcessView, missing: Set<Address>): boolean {
   const seen = new Set<Address>([from.address]);
-  const asking: ProcessView[] = [from];
-  for (const asker of asking)
-    for (const asked of inquiredSites(asker)) {
-      if (seen.has(asked)) continue;
-      if (!reaches(view, asker.address, asked)) {
-        missing.add(asked);
+  const queue: ProcessView[] = [from];
+  for (const inquirer of queue)
+    for (const peer of inquiredSites(inquirer)) {
+      if (seen.has(peer)) continue;
+      if (!reaches(view, inquirer.address, peer)) {
+        missing.add(peer);
         continue;
       }
-      seen.add(asked);
-      const process = view.all.find(({ address }) => address === asked);
+      seen.add(peer);
+      const process = view.all.find(({ address }) => address === peer);
       if (process?.in('prepared') !== true) return false;
-      asking.push(process);
+      queue.push(process);
     }
   for (const address of seen) missing.delete(address);
   return true;

@@ -32,12 +32,12 @@ function withoutSecondPhaseForReaders(
   records: readonly string[],
 ): MachineConfigData {
   const collecting = config.states?.collecting ?? {};
-  const ends = {
+  const readOnlyTransition = {
     guard: and(['allVotesIn', 'allOnlyRead']),
     target: 'forgotten',
     actions: [...records, 'markCommit', 'returnCommit'],
   };
-  const always = [ends, ...[collecting.always ?? []].flat()];
+  const always = [readOnlyTransition, ...[collecting.always ?? []].flat()];
   return withStates({ collecting: { ...collecting, always } } as MachineConfigData['states'])(
     config,
   );
@@ -113,8 +113,8 @@ export const presumedCommit = variant(twoPhaseCommit, 'presumed-commit', {
       const input = original(found) as CoordinatorInput;
       if (records.some(({ record }) => record === 'commit'))
         return { ...input, recovered: { decision: 'ended', notify: [] } };
-      const begun = records.find(({ record }) => record === 'initiation');
-      if (begun === undefined || records.some(({ record }) => record === 'end')) return input;
+      const initiation = records.find(({ record }) => record === 'initiation');
+      if (initiation === undefined || records.some(({ record }) => record === 'end')) return input;
       return { ...input, recovered: { decision: 'abort', notify: input.participants } };
     },
   },

@@ -39,17 +39,17 @@ export function blocked(view: CommitView): string | undefined {
   for (const process of inDoubt) {
     if (process.up && reaches(view, process.address, 'coordinator')) return undefined;
     const { peers } = (process.up ? process.context : {}) as { readonly peers: readonly Address[] };
-    const informed = participants(view).some(
+    const reachesDecidedPeer = participants(view).some(
       (peer) =>
         peers.includes(peer.address) &&
         reaches(view, process.address, peer.address) &&
         !peer.in('prepared') &&
         !peer.in('released'),
     );
-    if (informed) return undefined;
+    if (reachesDecidedPeer) return undefined;
     reasons.push(process.address);
   }
-  const why = view.isUp('coordinator') ? 'cut off' : 'down';
-  const are = reasons.length === 1 ? 'is' : 'are';
-  return `${reasons.join(', ')} ${are} in doubt and the coordinator is ${why}`;
+  const reason = view.isUp('coordinator') ? 'cut off' : 'down';
+  const verb = reasons.length === 1 ? 'is' : 'are';
+  return `${reasons.join(', ')} ${verb} in doubt and the coordinator is ${reason}`;
 }

@@ -220,14 +220,14 @@ export const twoPhaseCommit = defineSystem({
         recover: recoveredCoordinator,
       }),
       ...replicate('p', participants, (id, index) => {
-        const own: ParticipantInput = {
+        const input: ParticipantInput = {
           coordinator: 'coordinator',
           peers: cooperative ? names.filter((name) => name !== id) : [],
           reads: index > participants - readers,
         };
         return defineProcess({
           machine: participant,
-          input: own,
+          input,
           delays: { patience: constant(200), doubt: constant(150) },
           suspects: { patience: ['coordinator'] },
           choices: voteChoices({ participants, votes }, index),

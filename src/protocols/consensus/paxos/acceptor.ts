@@ -39,8 +39,8 @@ function learnersOfBallot(
   { learners, ownLearners }: AcceptorContext,
   ballot: Ballot,
 ): readonly Address[] {
-  const own = ownLearners[ownerOf(ballot, ownLearners.length) - 1] as Address;
-  return learners.includes(own) ? learners : [own, ...learners];
+  const ownerLearner = ownLearners[ownerOf(ballot, ownLearners.length) - 1] as Address;
+  return learners.includes(ownerLearner) ? learners : [ownerLearner, ...learners];
 }
 
 export const acceptor = setup({

@@ -14,21 +14,26 @@ export function ownerOf(ballot: Ballot, proposers: number): number {
   return ((ballot - 1) % proposers) + 1;
 }
 
-/** The first round after `used` in which the proposer's ballot exceeds every ballot that it has seen. */
-export function roundAfter(used: number, seen: Ballot, index: number, proposers: number): number {
+/** The first round after `lastRound` in which the proposer's ballot exceeds every ballot that it has seen. */
+export function roundAfter(
+  lastRound: number,
+  seen: Ballot,
+  index: number,
+  proposers: number,
+): number {
   const higher = Math.floor((seen - index) / proposers) + 2;
-  return Math.max(used + 1, higher, 1);
+  return Math.max(lastRound + 1, higher, 1);
 }
 
 /**
  * P2c of Paxos Made Simple: the value of the highest-numbered vote in the promises. The proposer may use its own value
  * only if no promise reports a vote.
  */
-export function choiceOf(reported: readonly (Vote | null)[], own: Value): Value {
+export function choiceOf(reported: readonly (Vote | null)[], ownValue: Value): Value {
   let highest: Vote | null = null;
   for (const vote of reported)
     if (vote !== null && (highest === null || vote.ballot > highest.ballot)) highest = vote;
-  return highest?.value ?? own;
+  return highest?.value ?? ownValue;
 }
 
 /** The size of a majority. */

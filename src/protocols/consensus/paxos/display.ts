@@ -14,8 +14,10 @@ const phaseNames: Readonly<Record<string, string>> = {
 export const paxosMessageLabel: NonNullable<Display['message']> = (message) => {
   const { ballot, value, vote } = message as Partial<Vote> & { readonly vote?: Vote | null };
   const phase = phaseNames[message.type];
-  const carried = value ?? vote?.value;
-  return phase && `${phase} ${ballot}${typeof carried === 'string' ? ` (${carried})` : ''}`;
+  const proposedValue = value ?? vote?.value;
+  return (
+    phase && `${phase} ${ballot}${typeof proposedValue === 'string' ? ` (${proposedValue})` : ''}`
+  );
 };
 
 export const paxosDisplay: Display = {

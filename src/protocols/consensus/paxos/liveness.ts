@@ -26,17 +26,21 @@ function highestPromise(view: PaxosView): Ballot {
 function hasBallotLeft(view: PaxosView, proposer: ProcessView, promised: Ballot): boolean {
   const { ballots, proposers: count } = view.parameters as Readonly<Record<string, number>>;
   const index = Number(/\d+/.exec(nodeOfAddress(proposer.address))?.[0]);
-  let used: number;
+  let lastRound: number;
   if (proposer.up) {
     const { round, ballot } = proposer.context as ProposerContext;
-    const isAtWork = proposer.in('preparing') || proposer.in('accepting');
-    if (proposer.in('learnt') || (isAtWork && ballot >= promised)) return true;
-    used = round;
+    const isActive = proposer.in('preparing') || proposer.in('accepting');
+    if (proposer.in('learnt') || (isActive && ballot >= promised)) return true;
+    lastRound = round;
   } else {
     const { durable, tail } = view.records(proposer.address);
-    used = recoveredProposer([...durable, ...tail] as readonly ProposerRecord[]).usedRound;
+    lastRound = recoveredProposer([...durable, ...tail] as readonly ProposerRecord[]).usedRound;
   }
-  const next = ballotOf(roundAfter(used, promised, index, count as number), index, count as number);
+  const next = ballotOf(
+    roundAfter(lastRound, promised, index, count as number),
+    index,
+    count as number,
+  );
   return next <= (ballots as number);
 }
 

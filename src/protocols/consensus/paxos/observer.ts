@@ -12,7 +12,7 @@ import {
   withMember,
 } from '../properties.ts';
 import type { Ballot, Value, Vote } from './messages.ts';
-import { type GivenQuorums, type Quorums, quorumSizes } from './quorums.ts';
+import { type QuorumOptions, type Quorums, quorumSizes } from './quorums.ts';
 
 /** The acceptors that have ever voted for this value in this ballot. */
 export interface Votes extends Vote {
@@ -37,12 +37,16 @@ export const observer: Observer<ObservedPaxos> = {
   },
 };
 
-function withVote(observed: ObservedPaxos, { ballot, value }: Vote, by: Address): ObservedPaxos {
-  const same = (one: Votes): boolean => one.ballot === ballot && one.value === value;
-  const before = observed.votes.find(same)?.acceptors ?? [];
-  const acceptors = withMember(before, by);
+function withVote(
+  observed: ObservedPaxos,
+  { ballot, value }: Vote,
+  acceptor: Address,
+): ObservedPaxos {
+  const isSameVote = (one: Votes): boolean => one.ballot === ballot && one.value === value;
+  const before = observed.votes.find(isSameVote)?.acceptors ?? [];
+  const acceptors = withMember(before, acceptor);
   if (acceptors === before) return observed;
-  const votes = [...observed.votes.filter((one) => !same(one)), { ballot, value, acceptors }];
+  const votes = [...observed.votes.filter((one) => !isSameVote(one)), { ballot, value, acceptors }];
   votes.sort((a, b) => a.ballot - b.ballot || (a.value < b.value ? -1 : 1));
   return { ...observed, votes };
 }
@@ -59,7 +63,7 @@ export function quorumsOf(
   parameters: Readonly<Record<string, unknown>>,
 ): Quorums & { readonly acceptors: number } {
   const { acceptors } = parameters as { readonly acceptors: number };
-  return { acceptors, ...quorumSizes(acceptors, parameters as unknown as GivenQuorums) };
+  return { acceptors, ...quorumSizes(acceptors, parameters as unknown as QuorumOptions) };
 }
 
 /** The chosen values: those that a phase 2 quorum has voted for in one ballot, whether or not a learner knows. */

@@ -22,12 +22,12 @@ const addressCache = new WeakMap<object, readonly Address[]>();
 
 /** The addresses of the acceptors, which depend on the parameters alone. */
 export function acceptorsOf(view: PaxosView): readonly Address[] {
-  let known = addressCache.get(view.parameters);
-  if (known === undefined) {
-    known = acceptors(view).map(({ address }) => address);
-    addressCache.set(view.parameters, known);
+  let cached = addressCache.get(view.parameters);
+  if (cached === undefined) {
+    cached = acceptors(view).map(({ address }) => address);
+    addressCache.set(view.parameters, cached);
   }
-  return known;
+  return cached;
 }
 
 const durableLogOf = (view: PaxosView, acceptor: Address): readonly AcceptorRecord[] =>
@@ -113,10 +113,10 @@ function mayVoteAgainst(
 function isSafeAt(view: PaxosView, ballot: Ballot, value: string): boolean {
   const { phase2 } = quorumsOf(view.parameters);
   for (let lower = 1; lower < ballot; lower++) {
-    const against = acceptorsOf(view).filter((acceptor) =>
+    const opposing = acceptorsOf(view).filter((acceptor) =>
       mayVoteAgainst(durableLogOf(view, acceptor), lower, value),
     );
-    if (against.length >= phase2) return false;
+    if (opposing.length >= phase2) return false;
   }
   return true;
 }
@@ -139,12 +139,12 @@ type FlightView = PaxosView & Pick<View<Record<never, never>, ObservedPaxos>, 'i
 
 /** Whether the vote is the last one that the acceptor had cast before it promised the ballot. */
 function isTruthful(view: PaxosView, from: Address, ballot: Ballot, vote: Vote | null): boolean {
-  const reported = vote?.ballot ?? 0;
+  const reportedBallot = vote?.ballot ?? 0;
   let isCast = vote === null;
   for (const one of durableLogOf(view, from)) {
     if (one.record !== 'vote') continue;
-    if (one.ballot === reported && one.value === vote?.value) isCast = true;
-    if (one.ballot > reported && one.ballot < ballot) return false;
+    if (one.ballot === reportedBallot && one.value === vote?.value) isCast = true;
+    if (one.ballot > reportedBallot && one.ballot < ballot) return false;
   }
   return isCast;
 }

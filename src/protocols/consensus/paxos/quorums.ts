@@ -3,7 +3,7 @@ import { UserError } from '../../../model/data/errors.ts';
 import { majorityOf } from './ballots.ts';
 
 /** The configured quorum sizes; 0 means a majority. */
-export interface GivenQuorums {
+export interface QuorumOptions {
   readonly phase1Quorum: number;
   readonly phase2Quorum: number;
 }
@@ -15,7 +15,7 @@ export interface Quorums {
 
 export function quorumSizes(
   acceptors: number,
-  { phase1Quorum, phase2Quorum }: GivenQuorums,
+  { phase1Quorum, phase2Quorum }: QuorumOptions,
 ): Quorums {
   const majority = majorityOf(acceptors);
   return { phase1: phase1Quorum || majority, phase2: phase2Quorum || majority };
@@ -25,7 +25,7 @@ export function quorumSizes(
 export function validateQuorums(
   acceptors: number,
   { phase1, phase2 }: Quorums,
-  mayMiss: boolean,
+  allowsDisjoint: boolean,
   noun = 'acceptors',
 ): void {
   for (const [name, quorum] of [
@@ -36,7 +36,7 @@ export function validateQuorums(
       throw new UserError(
         `${name} is ${quorum}, which exceeds the number of ${noun}; it must be a whole number from 1 to ${acceptors}, or 0 for a majority`,
       );
-  if (phase1 + phase2 <= acceptors && !mayMiss)
+  if (phase1 + phase2 <= acceptors && !allowsDisjoint)
     throw new UserError(
       `phase 1 quorums of ${phase1} and phase 2 quorums of ${phase2} of ${acceptors} ${noun} need not intersect; they must add up to ${acceptors + 1} or more (mayMiss=true shows what breaks otherwise)`,
     );

@@ -14,7 +14,7 @@ const propose = (proposer: string, afterMs: number) =>
   ({ process: `${proposer}/proposer`, operation: { type: 'PROPOSE' }, afterMs }) as const;
 
 /** p1 proposes first, and p2 only after p1 has had time to finish. */
-const inTurn = [propose('p1', 0), propose('p2', 200)] as const;
+const sequentialProposals = [propose('p1', 0), propose('p2', 200)] as const;
 
 /**
  * Duelling proposers. Values are large, so a 2a takes 40 ms and a 1a takes 10; p2 starts 40 ms after p1. From then on
@@ -70,7 +70,7 @@ export const scenarios = {
     description:
       'Two acceptors crash after logging their votes but before sending them, and restart: v1 is chosen.',
     ...fixedDelays,
-    operations: inTurn,
+    operations: sequentialProposals,
     faults: [
       { ...crash('a1', 'before', 1, '2b'), forMs: 300 },
       { ...crash('a2', 'before', 1, '2b'), forMs: 500 },
@@ -93,7 +93,7 @@ export const scenarios = {
   'proposer-crash-partial-2a': {
     description: 'p1 crashes after one 2a and stays down: p2 adopts that vote, and v1 is chosen.',
     ...fixedDelays,
-    operations: inTurn,
+    operations: sequentialProposals,
     faults: [crash('p1', 'after', 1, '2a'), crash('a3', 'before', 1, '1a')],
   },
   'proposer-crash-and-return': {
@@ -106,7 +106,7 @@ export const scenarios = {
     description: 'p1 crashes after v1 is chosen but before it is learned: p2 can only propose v1.',
     parameters: { learners: 0 },
     ...fixedDelays,
-    operations: inTurn,
+    operations: sequentialProposals,
     faults: [crash('p1', 'after', 3, '2a')],
   },
   'proposers-crash': {
@@ -162,7 +162,7 @@ export const scenarios = {
     description:
       'a1 and a2 choose v1; a2 loses its disk; a2 and a3, which have no record of v1, choose v2.',
     ...fixedDelays,
-    operations: inTurn,
+    operations: sequentialProposals,
     faults: [
       { fault: 'partition', groups: [['a3']], atMs: 0, forMs: 150 },
       { fault: 'crash', node: 'a2', atMs: 100, forMs: 20, loseDisk: true },

@@ -110,17 +110,17 @@ interface RoleAddresses {
 const numberedNames = (count: number, name: (index: number) => string): readonly string[] =>
   Array.from({ length: count }, (_, index) => name(index + 1));
 
-function placesOf(sizes: Sizes): RoleAddresses {
-  const together = sizes.placement === 'together';
-  const proposerNode = (index: number): string => (together ? `s${index}` : `p${index}`);
+function roleAddressesOf(sizes: Sizes): RoleAddresses {
+  const isColocated = sizes.placement === 'together';
+  const proposerNode = (index: number): string => (isColocated ? `s${index}` : `p${index}`);
   return {
     proposers: numberedNames(sizes.proposers, (index) => `${proposerNode(index)}/proposer`),
     ownLearners: numberedNames(sizes.proposers, (index) => `${proposerNode(index)}/learner`),
     acceptors: numberedNames(sizes.acceptors, (index) =>
-      together ? `s${index}/acceptor` : `a${index}`,
+      isColocated ? `s${index}/acceptor` : `a${index}`,
     ),
     learners: numberedNames(sizes.learners, (index) =>
-      together ? `s${index}/learner` : `l${index}`,
+      isColocated ? `s${index}/learner` : `l${index}`,
     ),
   };
 }
@@ -137,22 +137,25 @@ export const paxos = defineSystem({
   description:
     'Single-decree Paxos: durable promises, duelling proposers with backoff, flexible quorums.',
   parameters,
-  nodes: (given): Readonly<Record<string, Process | Node>> => {
-    validateSizes(given);
-    const places = placesOf(given);
-    const { phase1: phase1Quorum, phase2: phase2Quorum } = quorumsOf({ ...given });
+  nodes: (values): Readonly<Record<string, Process | Node>> => {
+    validateSizes(values);
+    const addresses = roleAddressesOf(values);
+    const { phase1: phase1Quorum, phase2: phase2Quorum } = quorumsOf({ ...values });
 
     const proposerOf = (index: number): Process => {
       // A proposer that shares its node with an acceptor contacts that acceptor first.
-      const near = given.placement === 'together' ? index - 1 : 0;
+      const nearestAcceptor = values.placement === 'together' ? index - 1 : 0;
       const input: ProposerInput = {
         index,
-        proposers: given.proposers,
-        ballots: given.ballots,
-        acceptors: [...places.acceptors.slice(near), ...places.acceptors.slice(0, near)],
+        proposers: values.proposers,
+        ballots: values.ballots,
+        acceptors: [
+          ...addresses.acceptors.slice(nearestAcceptor),
+          ...addresses.acceptors.slice(0, nearestAcceptor),
+        ],
         phase1Quorum,
         phase2Quorum,
-        thrifty: given.thrifty,
+        thrifty: values.thrifty,
         value: `v${index}`,
       };
       return defineProcess({
@@ -160,7 +163,7 @@ export const paxos = defineSystem({
         input,
         delays: {
           resend: constant(100),
-          backOff: backOffs[given.backOff as keyof typeof backOffs],
+          backOff: backOffs[values.backOff as keyof typeof backOffs],
         },
         operations: [{ type: 'PROPOSE' }],
         recover: (records) => ({ ...input, recovered: recoveredProposer(records) }),
@@ -168,8 +171,8 @@ export const paxos = defineSystem({
     };
 
     const acceptorInput: AcceptorInput = {
-      learners: places.learners,
-      ownLearners: places.ownLearners,
+      learners: addresses.learners,
+      ownLearners: addresses.ownLearners,
     };
     const acceptorProcess = defineProcess({
       machine: acceptor,
@@ -178,14 +181,14 @@ export const paxos = defineSystem({
     }) as Process;
 
     const learnerOf = (address: Address): Process => {
-      const everyLearner = [...new Set([...places.ownLearners, ...places.learners])];
-      const position = places.ownLearners.indexOf(address);
+      const everyLearner = [...new Set([...addresses.ownLearners, ...addresses.learners])];
+      const position = addresses.ownLearners.indexOf(address);
       const input: LearnerInput = {
         phase2Quorum,
-        asks: places.learners.includes(address)
-          ? [...places.acceptors, ...everyLearner.filter((other) => other !== address)]
+        asks: addresses.learners.includes(address)
+          ? [...addresses.acceptors, ...everyLearner.filter((other) => other !== address)]
           : [],
-        proposer: places.proposers[position] ?? null,
+        proposer: addresses.proposers[position] ?? null,
       };
       return defineProcess({
         machine: learner,
@@ -196,21 +199,21 @@ export const paxos = defineSystem({
     };
 
     const nodes: Record<string, Process | Node> = {};
-    if (given.placement === 'apart') {
-      for (const [position, own] of places.ownLearners.entries())
+    if (values.placement === 'apart') {
+      for (const [position, learnerAddress] of addresses.ownLearners.entries())
         nodes[`p${position + 1}`] = defineNode({
-          processes: { proposer: proposerOf(position + 1), learner: learnerOf(own) },
+          processes: { proposer: proposerOf(position + 1), learner: learnerOf(learnerAddress) },
         });
-      for (const address of places.acceptors) nodes[address] = acceptorProcess;
-      for (const address of places.learners) nodes[address] = learnerOf(address);
+      for (const address of addresses.acceptors) nodes[address] = acceptorProcess;
+      for (const address of addresses.learners) nodes[address] = learnerOf(address);
       return nodes;
     }
-    for (let index = 1; index <= given.acceptors; index++)
+    for (let index = 1; index <= values.acceptors; index++)
       nodes[`s${index}`] = defineNode({
         processes: {
-          ...(index <= given.proposers && { proposer: proposerOf(index) }),
+          ...(index <= values.proposers && { proposer: proposerOf(index) }),
           acceptor: acceptorProcess,
-          ...(index <= Math.max(given.proposers, given.learners) && {
+          ...(index <= Math.max(values.proposers, values.learners) && {
             learner: learnerOf(`s${index}/learner`),
           }),
         },

@@ -46,30 +46,30 @@ function proposerBlockedReason(view: PaxosView, proposer: LiveProcess): string |
   const { phase1, phase2, acceptors } = quorumsOf(view.parameters);
   const isReached = (one: Address): boolean => reaches(view, address, one);
   const inPhase1 = proposer.in('preparing');
-  const answered = inPhase1 ? Object.keys(context.promises) : votersOf(view, id, context.ballot);
-  const may = acceptorsOf(view).filter((one) => isReached(one) || answered.includes(one));
+  const responders = inPhase1 ? Object.keys(context.promises) : votersOf(view, id, context.ballot);
+  const available = acceptorsOf(view).filter((one) => isReached(one) || responders.includes(one));
   if (proposer.in('exhausted') && !hasBallotLeft(context)) return `${id} has no ballot left`;
   if (!inPhase1 && !proposer.in('accepting')) return undefined;
   const [phase, quorum] = inPhase1 ? [1, phase1] : [2, phase2];
-  if (may.length >= quorum) return undefined;
+  if (available.length >= quorum) return undefined;
   const reached = acceptorsOf(view).filter(isReached).length;
   return `${id} reaches ${reached} of ${acceptors} acceptors, and phase ${phase} needs ${quorum}`;
 }
 
 /** The acceptors whose votes in the ballot the learner on the node has counted. */
 function votersOf(view: PaxosView, node: string, ballot: number): readonly Address[] {
-  const own = learners(view).find(({ address }) => address === `${node}/learner`);
-  if (own?.up !== true) return [];
-  const { counts } = own.context as LearnerContext;
+  const localLearner = learners(view).find(({ address }) => address === `${node}/learner`);
+  if (localLearner?.up !== true) return [];
+  const { counts } = localLearner.context as LearnerContext;
   return counts.find((one) => one.ballot === ballot)?.acceptors ?? [];
 }
 
 /** Whether the learner can reach another learner that knows the value, or a quorum of acceptors that voted alike. */
 function canLearn(view: PaxosView, learner: Address): boolean {
-  const knows = learners(view).some(
+  const reachesInformedLearner = learners(view).some(
     (one) => one.in('learnt') && reaches(view, learner, one.address),
   );
-  if (knows) return true;
+  if (reachesInformedLearner) return true;
   const { phase2 } = quorumsOf(view.parameters);
   const votes = new Map<number, number>();
   for (const acceptor of acceptorsOf(view)) {

@@ -62,12 +62,12 @@ export function multiPaxosServers(
     firstLeader,
     ballots,
     mayMiss,
-    ...given
+    ...quorumOptions
   }: ParameterValues<typeof quorumParameters> & { readonly servers: number },
   machine: typeof server = server,
   state: { readonly initial?: PlainData } = {},
 ) {
-  const quorums = quorumSizes(servers, given);
+  const quorums = quorumSizes(servers, quorumOptions);
   validateQuorums(servers, quorums, mayMiss, 'servers');
   const names = serverNames(servers);
   return replicate('s', servers, (self, index) => {

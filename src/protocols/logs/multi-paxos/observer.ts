@@ -8,10 +8,10 @@ import { markReadOnly } from '../../../model/data/user-functions.ts';
 import type { Address } from '../../../model/machine/effects.ts';
 import type { Observer } from '../../../model/system/system.ts';
 import type { View } from '../../../model/system/view.ts';
-import { type GivenQuorums, type Quorums, quorumSizes } from '../../consensus/paxos/quorums.ts';
+import { type QuorumOptions, type Quorums, quorumSizes } from '../../consensus/paxos/quorums.ts';
 import { type ObservedLog, observeLog, replicatedLogObserver } from '../properties.ts';
 import type { SlotVote } from './messages.ts';
-import { firstChanged, placeOf } from './slots.ts';
+import { firstChanged, indexOfSlot } from './slots.ts';
 
 /** The servers that have ever voted for this command (a canonical string) in this slot and ballot. */
 export interface CountedVotes {
@@ -50,18 +50,18 @@ const lastMarks = new WeakMap<
 function withVotes(
   observed: ObservedMultiPaxos,
   votes: readonly SlotVote[],
-  by: Address,
+  server: Address,
 ): ObservedMultiPaxos {
   const first = votes[0];
   if (first === undefined) return observed;
   const last = lastMarks.get(first) ?? { votes: [], counted: [] };
-  const known = Math.min(
+  const prefixLength = Math.min(
     commonPrefixLength(last.votes, votes),
-    placeOf(votes, firstChanged(last.counted, observed.votes)),
+    indexOfSlot(votes, firstChanged(last.counted, observed.votes)),
   );
   let after = observed;
-  for (let place = known; place < votes.length; place++)
-    after = withVote(after, votes[place] as SlotVote, by);
+  for (let index = prefixLength; index < votes.length; index++)
+    after = withVote(after, votes[index] as SlotVote, server);
   lastMarks.set(first, { votes, counted: after.votes });
   return after;
 }
@@ -69,22 +69,22 @@ function withVotes(
 function withVote(
   observed: ObservedMultiPaxos,
   { slot, ballot, command }: SlotVote,
-  by: Address,
+  server: Address,
 ): ObservedMultiPaxos {
   const { votes } = observed;
   const vote = { slot, ballot, command: cachedCanonical(command) };
-  const place = partitionPoint(votes, (one) => compareVotes(one, vote) < 0);
-  const there = votes[place];
-  const isThere = there !== undefined && compareVotes(there, vote) === 0;
-  const before = isThere ? there.servers : [];
-  if (before.includes(by)) return observed;
+  const index = partitionPoint(votes, (one) => compareVotes(one, vote) < 0);
+  const existing = votes[index];
+  const exists = existing !== undefined && compareVotes(existing, vote) === 0;
+  const before = exists ? existing.servers : [];
+  if (before.includes(server)) return observed;
   const now: CountedVotes = {
     slot,
     ballot,
     command: vote.command,
-    servers: [...before, by].sort(),
+    servers: [...before, server].sort(),
   };
-  return { ...observed, votes: spliced(votes, place, isThere ? 1 : 0, [now]) };
+  return { ...observed, votes: spliced(votes, index, exists ? 1 : 0, [now]) };
 }
 
 type Vote = Omit<CountedVotes, 'servers'>;
@@ -103,6 +103,6 @@ export const serversOf = memoize(({ servers }: MultiPaxosView['parameters']): re
 export const quorumsOf = memoize(
   (parameters: Readonly<Record<string, unknown>>): Quorums & { readonly servers: number } => {
     const { servers } = parameters as { readonly servers: number };
-    return { servers, ...quorumSizes(servers, parameters as unknown as GivenQuorums) };
+    return { servers, ...quorumSizes(servers, parameters as unknown as QuorumOptions) };
   },
 );

@@ -31,20 +31,20 @@ const voteFactsOf = ({ observed: { votes, applied }, parameters }: MultiPaxosVie
   applied,
   phase2: quorumsOf(parameters).phase2,
 });
-const sameVotes = (before: VoteFacts, after: VoteFacts): number =>
+const commonVoteCount = (before: VoteFacts, after: VoteFacts): number =>
   before.phase2 === after.phase2 ? commonPrefixLength(before.votes, after.votes) : 0;
 
 /** Whether a phase 2 quorum has cast this vote in one ballot. */
 const isChosen = ({ phase2 }: VoteFacts, { servers }: CountedVotes): boolean =>
   servers.length >= phase2;
 
-const chooseOne = incrementalInvariant<VoteFacts>(
+const hasOneChosenPerSlot = incrementalInvariant<VoteFacts>(
   ({ votes }) => votes.length,
-  sameVotes,
-  (one, place) => {
-    const last = one.votes[place] as CountedVotes;
+  commonVoteCount,
+  (one, index) => {
+    const last = one.votes[index] as CountedVotes;
     if (!isChosen(one, last)) return true;
-    for (let before = place - 1; one.votes[before]?.slot === last.slot; before--) {
+    for (let before = index - 1; one.votes[before]?.slot === last.slot; before--) {
       const other = one.votes[before] as CountedVotes;
       if (isChosen(one, other) && other.command !== last.command) return false;
     }
@@ -55,7 +55,7 @@ const chooseOne = incrementalInvariant<VoteFacts>(
 /** Agreement on every slot, evaluated on all durable votes, so that a violation shows before a server applies. */
 export const oneChosen = invariant<MultiPaxosView>(
   'one command chosen per slot',
-  (view) => chooseOne(voteFactsOf(view)),
+  (view) => hasOneChosenPerSlot(voteFactsOf(view)),
   {
     description:
       'At most one command is ever voted for by a phase 2 quorum in one ballot of a slot.',
@@ -63,7 +63,7 @@ export const oneChosen = invariant<MultiPaxosView>(
   },
 );
 
-const applyChosen = incrementalInvariant<VoteFacts>(
+const areAppliedChosen = incrementalInvariant<VoteFacts>(
   ({ applied }) => maxLength(applied),
   (before, after) =>
     before.phase2 === after.phase2
@@ -72,10 +72,10 @@ const applyChosen = incrementalInvariant<VoteFacts>(
           firstChangedIndex(before.applied, after.applied),
         )
       : 0,
-  (one, place) => {
-    const chosen = votesInSlot(one.votes, place + 1).filter((votes) => isChosen(one, votes));
+  (one, index) => {
+    const chosen = votesInSlot(one.votes, index + 1).filter((votes) => isChosen(one, votes));
     return Object.values(one.applied).every(
-      (log) => place >= log.length || chosen.some(({ command }) => command === log[place]),
+      (log) => index >= log.length || chosen.some(({ command }) => command === log[index]),
     );
   },
 );
@@ -83,24 +83,24 @@ const applyChosen = incrementalInvariant<VoteFacts>(
 /** Every applied command has been chosen for its slot. */
 export const appliedIsChosen = invariant<MultiPaxosView>(
   'applied is chosen',
-  (view) => applyChosen(voteFactsOf(view)),
+  (view) => areAppliedChosen(voteFactsOf(view)),
   {
     description: 'A server applies only what is chosen in its slot.',
     premise: ({ observed }) => Object.keys(observed.applied).length > 0,
   },
 );
 
-const differInBallot = incrementalInvariant<readonly CountedVotes[]>(
+const hasOneCommandPerBallot = incrementalInvariant<readonly CountedVotes[]>(
   ({ length }) => length,
   commonPrefixLength,
-  (votes, place) =>
-    votes[place - 1]?.slot !== votes[place]?.slot ||
-    votes[place - 1]?.ballot !== votes[place]?.ballot,
+  (votes, index) =>
+    votes[index - 1]?.slot !== votes[index]?.slot ||
+    votes[index - 1]?.ballot !== votes[index]?.ballot,
 );
 
 export const oneCommandPerBallot = invariant<MultiPaxosView>(
   'one command per slot and ballot',
-  ({ observed }) => differInBallot(observed.votes),
+  ({ observed }) => hasOneCommandPerBallot(observed.votes),
   { description: 'Two votes in one slot and ballot are for the same command.', premise: someVoted },
 );
 

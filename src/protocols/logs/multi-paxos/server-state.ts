@@ -5,7 +5,7 @@ import type { Address, Effect, Received } from '../../../model/machine/effects.t
 import { ballotOf, ownerOf, roundAfter } from '../../consensus/paxos/ballots.ts';
 import type { Ballot } from '../../consensus/paxos/messages.ts';
 import type { Command, Entry, Message, ServerRecord } from './messages.ts';
-import { placeOf, type Reports, type Votes } from './slots.ts';
+import { indexOfSlot, type Reports, type Votes } from './slots.ts';
 
 export interface ServerInput {
   readonly self: Address;
@@ -85,7 +85,7 @@ export function ownBallotAbove({ self, servers, maxBal }: ServerContext): Ballot
 /** The entries that a leader has proposed and that are not yet applied. */
 export const openEntries = ({ votes, maxBal, log }: ServerContext): readonly Entry[] =>
   votes
-    .slice(placeOf(votes, log.length + 1))
+    .slice(indexOfSlot(votes, log.length + 1))
     .filter(({ ballot }) => ballot === maxBal)
     .map(({ slot, command }) => ({ slot, command }));
 

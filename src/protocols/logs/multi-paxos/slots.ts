@@ -10,12 +10,12 @@ import type { Command, Entry, ServerRecord, SlotVote } from './messages.ts';
 export type Votes = readonly SlotVote[];
 
 export function voteInSlot(votes: Votes, slot: number): SlotVote | undefined {
-  const vote = votes[placeOf(votes, slot)];
+  const vote = votes[indexOfSlot(votes, slot)];
   return vote?.slot === slot ? vote : undefined;
 }
 
 /** The number of votes in slots below `slot`, found by binary search. */
-export function placeOf(votes: readonly { readonly slot: number }[], slot: number): number {
+export function indexOfSlot(votes: readonly { readonly slot: number }[], slot: number): number {
   return partitionPoint(votes, (one) => one.slot < slot);
 }
 
@@ -24,8 +24,8 @@ export function firstChanged<T extends { readonly slot: number }>(
   before: readonly T[],
   after: readonly T[],
 ): number {
-  const place = commonPrefixLength(before, after);
-  const slotIn = (list: readonly T[]): number => list[place]?.slot ?? Number.POSITIVE_INFINITY;
+  const index = commonPrefixLength(before, after);
+  const slotIn = (list: readonly T[]): number => list[index]?.slot ?? Number.POSITIVE_INFINITY;
   return Math.min(slotIn(before), slotIn(after));
 }
 
@@ -34,7 +34,7 @@ export function votesInSlot<T extends { readonly slot: number }>(
   votes: readonly T[],
   slot: number,
 ): readonly T[] {
-  return votes.slice(placeOf(votes, slot), placeOf(votes, slot + 1));
+  return votes.slice(indexOfSlot(votes, slot), indexOfSlot(votes, slot + 1));
 }
 
 /** Adds a vote in this ballot for each entry, replacing any earlier vote in the same slot. */
@@ -44,11 +44,11 @@ export function withVotes(votes: Votes, ballot: Ballot, entries: readonly Entry[
   if (cast.length === 1 && only !== undefined && only.slot > (votes.at(-1)?.slot ?? 0))
     return appended(votes, cast);
   const first = Math.min(...cast.map(({ slot }) => slot));
-  const place = placeOf(votes, first);
+  const index = indexOfSlot(votes, first);
   const slots = new Set(cast.map(({ slot }) => slot));
-  const others = votes.slice(place).filter(({ slot }) => !slots.has(slot));
+  const others = votes.slice(index).filter(({ slot }) => !slots.has(slot));
   const rest = [...others, ...cast].sort((a, b) => a.slot - b.slot);
-  return spliced(votes, place, votes.length - place, rest);
+  return spliced(votes, index, votes.length - index, rest);
 }
 
 /** The votes reported in promises, by acceptor. */

@@ -72,7 +72,7 @@ export const multiPaxosOverSet = variant(multiPaxos, 'set', {
   description: 'Multi-Paxos over a message set that only grows, for exhaustive checks.',
   network: { order: 'set', idle: 'disabled' },
   parameters: { ballots: 2, commands: 1 },
-  configurations: (given) => clusterSizes(given).map((servers) => ({ servers })),
+  configurations: (values) => clusterSizes(values).map((servers) => ({ servers })),
 });
 
 /**
@@ -86,11 +86,11 @@ function clusterSizes({
 }: Readonly<Record<string, unknown>>): readonly number[] {
   if (servers !== undefined) return [Number(servers)];
   const quorums = { phase1Quorum: Number(phase1Quorum), phase2Quorum: Number(phase2Quorum) };
-  const fitting = [3, 2].filter((size) => {
+  const validSizes = [3, 2].filter((size) => {
     const { phase1, phase2 } = quorumSizes(size, quorums);
     return (
       Math.max(phase1, phase2) <= size && (phase1 + phase2 > size || String(mayMiss) === 'true')
     );
   });
-  return fitting.length > 0 ? fitting : [3];
+  return validSizes.length > 0 ? validSizes : [3];
 }

@@ -21,9 +21,9 @@ const waitingClients = ({ all }: MultiPaxosView): readonly Address[] =>
 
 /** The live servers that have applied fewer commands than some other live server. */
 function laggards(view: MultiPaxosView): readonly Address[] {
-  const most = Math.max(0, ...liveServers(view).map(({ context }) => context.log.length));
+  const maxApplied = Math.max(0, ...liveServers(view).map(({ context }) => context.log.length));
   return liveServers(view)
-    .filter(({ context }) => context.log.length < most)
+    .filter(({ context }) => context.log.length < maxApplied)
     .map(({ address }) => address);
 }
 
@@ -42,18 +42,18 @@ export const settled = (view: MultiPaxosView): boolean =>
 /** Why waiting clients and lagging servers are blocked; undefined if one of them can make progress. */
 export function blocked(view: MultiPaxosView): string | undefined {
   const waiting = [...waitingClients(view), ...laggards(view)];
-  const helpful = serversThatCanProgress(view);
+  const progressing = serversThatCanProgress(view);
   const reachAny = (others: readonly Address[]): boolean =>
     waiting.some((one) => others.some((other) => reaches(view, one, other)));
-  if (waiting.length === 0 || reachAny(helpful)) return undefined;
-  const who = waiting.map(nodeOfAddress).join(', ');
+  if (waiting.length === 0 || reachAny(progressing)) return undefined;
+  const waitingNodes = waiting.map(nodeOfAddress).join(', ');
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
   if (liveServers(view).length > 0 && !liveServers(view).some(canLead))
-    return `${who} ${verb} no leader, and no ballot is left (ballots=${view.parameters.ballots})`;
-  const able = liveServers(view).filter((one) => hasQuorums(view, one));
-  return reachAny(able.map(({ address }) => address))
-    ? `${who} ${verb} no leader that reaches a quorum`
-    : `${who} ${verb} no server that reaches a quorum`;
+    return `${waitingNodes} ${verb} no leader, and no ballot is left (ballots=${view.parameters.ballots})`;
+  const serversWithQuorum = liveServers(view).filter((one) => hasQuorums(view, one));
+  return reachAny(serversWithQuorum.map(({ address }) => address))
+    ? `${waitingNodes} ${verb} no leader that reaches a quorum`
+    : `${waitingNodes} ${verb} no server that reaches a quorum`;
 }
 
 /** Whether the server is the leader, is in phase 1, or has a ballot left within the bound. */
@@ -77,7 +77,7 @@ function serversThatCanProgress(view: MultiPaxosView): readonly Address[] {
    * Whether another leader's heartbeats keep this server from starting an election, even if that leader gets no
    * responses.
    */
-  const isSilenced = (one: LiveServer): boolean =>
+  const isSuppressed = (one: LiveServer): boolean =>
     leading.some(
       (other) =>
         other !== one &&
@@ -85,6 +85,6 @@ function serversThatCanProgress(view: MultiPaxosView): readonly Address[] {
         other.context.maxBal >= one.context.maxBal,
     );
   return liveServers(view)
-    .filter((one) => canLead(one) && hasQuorums(view, one) && !isSilenced(one))
+    .filter((one) => canLead(one) && hasQuorums(view, one) && !isSuppressed(one))
     .map(({ address }) => address);
 }

@@ -17,9 +17,9 @@ const backupIsUpToDate = lemma<PrimaryBackupView>(
   'While a primary serves, the backup of its view has executed the same requests, and at most one more.',
   (view) =>
     serversIn(view, 'primary.serving').every(({ context: primary }) =>
-      serversIn(view, 'backup').every(({ context: { self, life, view: own, replica } }) => {
+      serversIn(view, 'backup').every(({ context: { self, life, view: backupView, replica } }) => {
         const isItsBackup = isSameMember(primary.view.backup, { server: self, life });
-        if (!isItsBackup || own.number !== primary.view.number) return true;
+        if (!isItsBackup || backupView.number !== primary.view.number) return true;
         return [0, 1].includes(replica.index - primary.replica.index);
       }),
     ),
@@ -36,7 +36,7 @@ const servingPrimaryAcknowledges = lemma<PrimaryBackupView>(
 
 const writeAhead = writeAheadLemma<Message, IncarnationRecord>(
   'A restarted server has its incarnation number on disk before it pings.',
-  { PING: ({ life }, durable) => life === 1 || durable.some((logged) => logged >= life) },
+  { PING: ({ life }, durable) => life === 1 || durable.some((incarnation) => incarnation >= life) },
 );
 
 const incarnationsGrow = stepLemma<PrimaryBackupView>(

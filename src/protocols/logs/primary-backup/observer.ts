@@ -4,7 +4,7 @@ import { type ObservedLog, observeLog, replicatedLogObserver } from '../properti
 import type { Member, View } from './messages.ts';
 import { isSameMember } from './messages.ts';
 import type { RequestId } from './replica.ts';
-import { isPast, type Replica } from './replica.ts';
+import { isExecuted, type Replica } from './replica.ts';
 
 type Table = Replica['executed'];
 
@@ -56,8 +56,9 @@ function withView(observed: Observed, view: View): Observed {
   // A restarted view server announces its last view again.
   if (number === view.number) return observed;
   const hasBegun = number === 0 || observed.acting?.view === number;
-  const succeeds = number === 0 || [primary, backup].some((one) => isSameMember(one, view.primary));
-  const usurped = observed.usurped ?? (hasBegun && succeeds ? null : view.number);
+  const isValidSuccessor =
+    number === 0 || [primary, backup].some((one) => isSameMember(one, view.primary));
+  const usurped = observed.usurped ?? (hasBegun && isValidSuccessor ? null : view.number);
   return { ...observed, view, usurped };
 }
 
@@ -66,19 +67,19 @@ function withPrimary(observed: Observed, { process, data }: ObservedMark): Obser
   const primary = { server: process, life };
   const { acting, answered, divided } = observed;
   if (acting !== null && acting.view > view) return observed;
-  const isTwice = acting?.view === view && !isSameMember(acting.primary, primary);
-  const missing = Object.values(answered).find((one) => !isPast({ executed }, one));
+  const isSecondPrimary = acting?.view === view && !isSameMember(acting.primary, primary);
+  const missing = Object.values(answered).find((one) => !isExecuted({ executed }, one));
   return {
     ...observed,
     acting: { view, primary, executed },
-    divided: divided ?? (isTwice ? view : null),
+    divided: divided ?? (isSecondPrimary ? view : null),
     lost: observed.lost ?? missing ?? null,
   };
 }
 
 function withResponse(observed: Observed, { view, to }: { view: number; to: RequestId }): Observed {
   const { acting, answered, lost } = observed;
-  const isUnknown = acting !== null && acting.view > view && !isPast(acting, to);
+  const isUnknown = acting !== null && acting.view > view && !isExecuted(acting, to);
   return {
     ...observed,
     answered: { ...answered, [to.client]: to },

@@ -48,14 +48,14 @@ export const acknowledgedKept: Invariant<PrimaryBackupView> = invariant(
 
 /**
  * Progress: all clients can get responses as long as a server with the state survives. A delayed ping from a crashed
- * server can make it the backup of a view that the primary then cannot start. `lossOf` detects and exempts such a view.
+ * server can make it the backup of a view that the primary then cannot start. `permanentFailureOf` detects and exempts such a view.
  * Earlier states still pass, because the ping need not be delivered.
  */
 export const progress: AlwaysPossible<PrimaryBackupView> = alwaysPossible(
   'progress',
   ({ all }) => all.every((one) => !one.up || !one.in('asking')),
   {
-    from: (view) => lossOf(view) === undefined,
+    from: (view) => permanentFailureOf(view) === undefined,
     description:
       'As long as the view can start or be replaced by another, clients can get responses.',
   },
@@ -73,32 +73,32 @@ function isIncarnationUp({ all }: PrimaryBackupView, member: Member | null): boo
 }
 
 /** Why no client can ever get a response again; undefined if one can. */
-export function lossOf(view: PrimaryBackupView): string | undefined {
+export function permanentFailureOf(view: PrimaryBackupView): string | undefined {
   const viewServer = viewServerOf(view);
   if (viewServer === undefined) return 'the view server is down';
   const { acknowledged, servers, views } = viewServer;
   const { number, primary, backup } = viewServer.view;
   if (number === 0)
     return view.all.some((one) => one.in('running')) ? undefined : 'no server is up';
-  const told = `view ${number}`;
+  const viewLabel = `view ${number}`;
   if (!acknowledged) {
     if (!isIncarnationUp(view, primary))
-      return `${told} is not acknowledged, and its primary is gone`;
+      return `${viewLabel} is not acknowledged, and its primary is gone`;
     if (backup !== null && !isIncarnationUp(view, backup))
-      return `${told} is not acknowledged, and its backup is gone`;
+      return `${viewLabel} is not acknowledged, and its backup is gone`;
     return undefined;
   }
   const hasPrimary = isIncarnationUp(view, primary);
   if (hasPrimary && (backup === null || isIncarnationUp(view, backup))) return undefined;
-  if (!hasPrimary && !isIncarnationUp(view, backup)) return `nobody is left of ${told}`;
-  if (number >= views) return `${told} is the last, and one of it is gone`;
-  const ghost = Object.entries(servers)
+  if (!hasPrimary && !isIncarnationUp(view, backup)) return `nobody is left of ${viewLabel}`;
+  if (number >= views) return `${viewLabel} is the last, and one of its servers is gone`;
+  const staleMember = Object.entries(servers)
     .map(([server, { life }]) => ({ server, life }))
     .find(
       (one) =>
         isAlive(servers, one) && !isIncarnationUp(view, one) && !isOneOf(one, primary, backup),
     );
-  return ghost && `${ghost.server} is taken for alive, and is gone`;
+  return staleMember && `${staleMember.server} is taken for alive, and is gone`;
 }
 
 function isOneOf(one: Member, ...members: readonly (Member | null)[]): boolean {
@@ -114,6 +114,6 @@ export function settled({ all }: PrimaryBackupView): boolean {
 export function blocked(view: PrimaryBackupView): string | undefined {
   // A crash alone is no reason to wait: the view server must replace that server.
   const live = view.all.filter(({ up }) => up);
-  const cut = live.find(({ node }) => live.some((other) => !view.isConnected(node, other.node)));
-  return lossOf(view) ?? (cut && `${cut.address} is cut off from somebody`);
+  const cutOff = live.find(({ node }) => live.some((other) => !view.isConnected(node, other.node)));
+  return permanentFailureOf(view) ?? (cutOff && `${cutOff.address} is cut off from somebody`);
 }

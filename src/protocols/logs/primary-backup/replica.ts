@@ -35,7 +35,7 @@ export interface Replica {
 export const emptyReplica: Replica = { store: keyValueStore.initial, index: 0, executed: {} };
 
 /** Whether this request or a later one of its client has been executed. */
-export function isPast(
+export function isExecuted(
   { executed }: Pick<Replica, 'executed'>,
   { client, life, sequence }: RequestId,
 ): boolean {

@@ -25,7 +25,7 @@ import {
   cachedResponse,
   emptyReplica,
   execute,
-  isPast,
+  isExecuted,
   type Replica,
   type Request,
 } from './replica.ts';
@@ -60,7 +60,7 @@ const firstWaiting = ({ waiting }: ServerContext): Request => {
 /** The context after executing a request. Queued requests that their clients have abandoned are removed. */
 function afterExecuting({ replica, waiting }: ServerContext, request: Request) {
   const after = execute(replica, request);
-  return { replica: after, waiting: waiting.filter((one) => !isPast(after, one)) };
+  return { replica: after, waiting: waiting.filter((one) => !isExecuted(after, one)) };
 }
 
 /** The mark emitted just before the execution. */
@@ -117,7 +117,7 @@ export const server = setup({
     /** Whether the request is older than its client's latest one, so that the client no longer waits for it. */
     isForgotten: ({ context, event }) => {
       assertEvent(event, 'REQUEST');
-      return isPast(context.replica, event.request);
+      return isExecuted(context.replica, event.request);
     },
     isWaiting: ({ context, event }) => {
       assertEvent(event, 'REQUEST');
@@ -130,7 +130,7 @@ export const server = setup({
     /** A forwarded request that was already executed is only acknowledged. */
     isExecuted: ({ context, event }) => {
       assertEvent(event, 'FORWARD');
-      return isPast(context.replica, event.request);
+      return isExecuted(context.replica, event.request);
     },
   },
   actions: {

@@ -27,17 +27,17 @@ import { noView, type Servers } from './views.ts';
 const viewServerId = 'viewserver';
 
 /** The initial view if s1 and s2 start as primary and backup. */
-const pairOfTwo: View = {
+const initialPairView: View = {
   number: 1,
   primary: { server: 's1', life: 1 },
   backup: { server: 's2', life: 1 },
 };
 
 /** The view server's initial liveness table, in which the members of the initial view count as alive. */
-function initialLiveness({ primary, backup }: View, patience: number): Servers {
+function initialLiveness({ primary, backup }: View, maxMissedChecks: number): Servers {
   const members = [primary, backup].filter((member) => member !== null);
   return Object.fromEntries(
-    members.map(({ server, life }) => [server, { life, checksLeft: patience }]),
+    members.map(({ server, life }) => [server, { life, checksLeft: maxMissedChecks }]),
   );
 }
 
@@ -81,7 +81,7 @@ export const primaryBackup = defineSystem({
     }),
   },
   nodes: ({ servers, clients, operations, keys, paired, patience, views, pingMs, checkMs }) => {
-    const view = paired && servers > 1 ? pairOfTwo : noView;
+    const view = paired && servers > 1 ? initialPairView : noView;
     return {
       [viewServerId]: defineProcess({
         machine: viewServer,

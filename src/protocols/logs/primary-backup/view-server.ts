@@ -49,8 +49,8 @@ export const viewServer = setup({
   actions: {
     hearServer: assign(({ context, event }) => {
       assertEvent(event, 'PING');
-      const heard = { life: event.life, checksLeft: context.patience };
-      return { servers: { ...context.servers, [event.from]: heard } };
+      const liveness = { life: event.life, checksLeft: context.patience };
+      return { servers: { ...context.servers, [event.from]: liveness } };
     }),
     checkServers: assign({ servers: ({ context }) => afterLivenessCheck(context.servers) }),
     acknowledge: assign({ acknowledged: true }),

@@ -28,8 +28,8 @@ export function afterLivenessCheck(servers: Servers): Servers {
 /** Whether this incarnation of the server is alive. After a restart, the earlier incarnation counts as dead. */
 export function isAlive(servers: Servers, member: Member | null): boolean {
   if (member === null) return false;
-  const heard = servers[member.server];
-  return heard?.life === member.life && heard.checksLeft > 0;
+  const liveness = servers[member.server];
+  return liveness?.life === member.life && liveness.checksLeft > 0;
 }
 
 /**
@@ -37,10 +37,10 @@ export function isAlive(servers: Servers, member: Member | null): boolean {
  * become primary, since no other server has the state. The first primary starts with an empty state.
  */
 export function nextView(view: View, servers: Servers): View | undefined {
-  const [anyone = null] = idleServers(view, servers);
+  const [firstIdle = null] = idleServers(view, servers);
   if (view.number === 0)
-    return anyone === null ? undefined : { number: 1, primary: anyone, backup: null };
-  const [primary = null, backup = anyone] = [view.primary, view.backup].filter((one) =>
+    return firstIdle === null ? undefined : { number: 1, primary: firstIdle, backup: null };
+  const [primary = null, backup = firstIdle] = [view.primary, view.backup].filter((one) =>
     isAlive(servers, one),
   );
   if (primary === null) return undefined;

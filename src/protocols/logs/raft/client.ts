@@ -15,14 +15,14 @@ import {
   sessionGuards,
 } from '../key-value-store/client-session.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
-import type { ClientMessage, Order } from './messages.ts';
+import type { AdminRequest, ClientMessage } from './messages.ts';
 
 /** A command to append, or a read-only query. */
 type ClientOperation =
   | { readonly type: 'SUBMIT'; readonly command: PlainData }
   | { readonly type: 'QUERY'; readonly query: PlainData }
   /** A membership change or a leadership transfer. */
-  | { readonly type: 'ADMINISTER'; readonly order: Order };
+  | { readonly type: 'ADMINISTER'; readonly order: AdminRequest };
 
 export interface ClientContext extends SessionContext {
   /** The server that it sends requests to. */

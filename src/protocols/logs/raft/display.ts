@@ -33,11 +33,11 @@ function entryLabel(entry: Log[number]): string {
   return entry.type === 'command' ? commandLabel(entry.command) : entry.type;
 }
 
-export const raftMessageLabel: NonNullable<Display['message']> = (given) => {
-  const message = given as ServerMessage;
+export const raftMessageLabel: NonNullable<Display['message']> = (data) => {
+  const message = data as ServerMessage;
   if (message.type === 'Vote') return message.granted ? 'vote granted' : 'vote denied';
   if (message.type === 'AppendEntries' && message.entries.length === 0) return 'heartbeat';
-  return { Appended: 'ack', Refused: 'rejected' }[given.type];
+  return { Appended: 'ack', Refused: 'rejected' }[data.type];
 };
 
 export const raftDisplay: Display = {

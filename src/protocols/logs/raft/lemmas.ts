@@ -19,7 +19,7 @@ import { liveServers, type RaftView, serversOf } from './observer.ts';
 import { durableLogs, durableState, leadersOf, missingIndexes } from './properties.ts';
 
 const isOrdered = memoize((log: Log): boolean =>
-  log.every(({ term }, place) => term <= (log[place + 1]?.term ?? term)),
+  log.every(({ term }, index) => term <= (log[index + 1]?.term ?? term)),
 );
 
 const termsAreOrdered = lemma<RaftView>(

@@ -22,7 +22,7 @@ export type Entry =
 export type Voters = readonly (readonly Address[])[];
 
 /** An admin request to the leader. */
-export type Order =
+export type AdminRequest =
   | { readonly kind: 'add' | 'remove'; readonly server: Address }
   /** An arbitrary change, by joint consensus. */
   | { readonly kind: 'replace'; readonly voters: readonly Address[] }
@@ -138,7 +138,7 @@ export type ClientMessage =
   /** A read-only query, which is not appended to the log. */
   | { readonly type: 'Read'; readonly serial: number; readonly query: PlainData }
   /** An admin request. */
-  | { readonly type: 'Order'; readonly serial: number; readonly order: Order }
+  | { readonly type: 'Order'; readonly serial: number; readonly order: AdminRequest }
   /** The result of an applied command or of a query. */
   | { readonly type: 'Response'; readonly serial: number; readonly result: PlainData }
   /** From a server that is not the leader, with the leader if it is known. */

@@ -51,8 +51,8 @@ export const observer: Observer<Observed> = {
   },
   on(observed, mark) {
     if (mark.name === 'elected') return withLeader(observed, mark);
-    const entered = mark.name === 'applied' ? withEntry(observed, mark) : observed;
-    return observeLog(entered, mark);
+    const updated = mark.name === 'applied' ? withEntry(observed, mark) : observed;
+    return observeLog(updated, mark);
   },
 };
 

@@ -13,28 +13,28 @@ import type { Entry } from './messages.ts';
 export function parseLogs(text: string, servers: number): readonly PersistentState[] {
   const empty: PersistentState = { term: 0, votedFor: null, log: [] };
   if (text.trim() === '') return Array.from({ length: servers }, () => empty);
-  const words = text.trim().split(/\s+/);
-  if (words.length !== servers)
+  const tokens = text.trim().split(/\s+/);
+  if (tokens.length !== servers)
     throw new UserError(
-      `logs "${text}" lists ${words.length} logs, but there are ${servers} servers; give the entry terms of each server, such as "1.1 - 1.2", with - for an empty log`,
+      `logs "${text}" lists ${tokens.length} logs, but there are ${servers} servers; give the entry terms of each server, such as "1.1 - 1.2", with - for an empty log`,
     );
-  const logs = words.map((word) => (word === '-' ? [] : word.split('.').map(entryOf)));
+  const logs = tokens.map((token) => (token === '-' ? [] : token.split('.').map(entryOf)));
   const term = Math.max(0, ...logs.flat().map((entry) => entry.term));
   return logs.map((log) => ({ term, votedFor: null, log }));
 
-  function entryOf(word: string, place: number, all: readonly string[]): Entry {
-    const [ofTerm = '', sets] = word.split('=');
-    const value = Number(ofTerm);
-    if (!/^[1-9]\d*$/.test(ofTerm) || value < Number.parseInt(all[place - 1] ?? '1', 10))
+  function entryOf(token: string, index: number, all: readonly string[]): Entry {
+    const [termText = '', sets] = token.split('=');
+    const value = Number(termText);
+    if (!/^[1-9]\d*$/.test(termText) || value < Number.parseInt(all[index - 1] ?? '1', 10))
       throw new UserError(
-        `logs "${text}": invalid term "${ofTerm}" in "${all.join('.')}"; terms are non-decreasing integers from 1, such as "1.1.2"`,
+        `logs "${text}": invalid term "${termText}" in "${all.join('.')}"; terms are non-decreasing integers from 1, such as "1.1.2"`,
       );
     if (sets === undefined) return { term: value, type: 'no-op' };
-    const voters = sets.split('/').map((set) => set.split(',').map(known));
+    const voters = sets.split('/').map((set) => set.split(',').map(requireServer));
     return { term: value, type: 'configuration', voters, client: null, serial: 0 };
   }
 
-  function known(name: string): Address {
+  function requireServer(name: string): Address {
     const names = Array.from({ length: servers }, (_, index) => `s${index + 1}`);
     if (!names.includes(name))
       throw new UserError(
@@ -49,10 +49,10 @@ export function parseCandidates(
   text: string,
   servers: readonly Address[],
 ): readonly (readonly Address[])[] {
-  const words = text.trim().split(/\s+/).filter(Boolean);
-  return words.map((word) => (word === '-' ? [] : word.split(',').map(known)));
+  const tokens = text.trim().split(/\s+/).filter(Boolean);
+  return tokens.map((token) => (token === '-' ? [] : token.split(',').map(requireServer)));
 
-  function known(name: string): Address {
+  function requireServer(name: string): Address {
     if (!servers.includes(name))
       throw new UserError(
         `standing "${text}": unknown server "${name}"${suggestion(name, servers)}`,

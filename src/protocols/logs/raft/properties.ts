@@ -73,8 +73,8 @@ function extendsLog({ log: later }: ServerContext, { log: earlier }: ServerConte
 function sameUpTo(a: Log, b: Log, index: number): boolean {
   const from = Math.max(snapshotIndex(a), snapshotIndex(b));
   // Without snapshots, skip the prefix that the two arrays share.
-  const known = from === 0 ? commonPrefixLength(a, b) : from;
-  for (let i = index; i > known; i--) {
+  const prefixLength = from === 0 ? commonPrefixLength(a, b) : from;
+  for (let i = index; i > prefixLength; i--) {
     if (!isSame(entryAt(a, i), entryAt(b, i))) return false;
   }
   return snapshotIndex(a) !== snapshotIndex(b) || isSame(snapshotOf(a), snapshotOf(b));
@@ -108,14 +108,14 @@ const logsMatch = memoizeLast((logs: readonly Log[]): boolean =>
 const matchEverywhere = incrementalInvariant<readonly Log[]>(
   maxLength,
   firstChangedIndex,
-  (logs, place) => {
+  (logs, index) => {
     for (let position = 0; position < logs.length; position++) {
       const log = logs[position] as Log;
-      for (let next = position + 1; place < log.length && next < logs.length; next++) {
+      for (let next = position + 1; index < log.length && next < logs.length; next++) {
         const other = logs[next] as Log;
-        if (place >= other.length || log[place]?.term !== other[place]?.term) continue;
-        if (!isSame(log[place], other[place])) return false;
-        if (place > 0 && !isSame(log[place - 1], other[place - 1])) return false;
+        if (index >= other.length || log[index]?.term !== other[index]?.term) continue;
+        if (!isSame(log[index], other[index])) return false;
+        if (index > 0 && !isSame(log[index - 1], other[index - 1])) return false;
       }
     }
     return true;
@@ -167,10 +167,10 @@ function missingIndexFinder(): (entries: Entries, log: Log) => readonly string[]
     const first = log[0];
     const last = first && lastResults.get(first);
     if (last?.entries === entries && last.log === log) return last.missing;
-    const same = last === undefined ? 0 : sameEntries(last, entries, log);
-    const missing = last?.missing.filter((index) => Number(index) <= same) ?? [];
+    const unchangedUpTo = last === undefined ? 0 : sameEntries(last, entries, log);
+    const missing = last?.missing.filter((index) => Number(index) <= unchangedUpTo) ?? [];
     const { lastIndex: lastApplied } = summaryOf(entries);
-    for (let index = same + 1; index <= lastApplied; index++) {
+    for (let index = unchangedUpTo + 1; index <= lastApplied; index++) {
       const applied = entries[index];
       if (applied !== undefined && !hasAppliedEntry(entries, log, index, applied))
         missing.push(String(index));
@@ -192,11 +192,15 @@ const missingAtLeader = missingIndexFinder();
 function sameEntries(before: ComparedLog, entries: Entries, log: Log): number {
   if (snapshotOf(log) !== undefined) return 0;
   const { lastIndex: lastApplied } = summaryOf(entries);
-  const most = log === before.log ? lastApplied : commonPrefixLength(before.log, log);
+  const maxIndex = log === before.log ? lastApplied : commonPrefixLength(before.log, log);
   let index = entries === before.entries ? lastApplied : knownCommonPrefix(before.entries, entries);
-  while (index < most && index < lastApplied && entries[index + 1] === before.entries[index + 1])
+  while (
+    index < maxIndex &&
+    index < lastApplied &&
+    entries[index + 1] === before.entries[index + 1]
+  )
     index++;
-  return Math.min(index, most);
+  return Math.min(index, maxIndex);
 }
 
 /** Whether the log has the applied entry at that index, or a snapshot that covers it. */
@@ -211,8 +215,8 @@ function hasAppliedEntry(
     return entries[snapshot.index]?.term === snapshot.term;
   const entry = entryAt(log, index);
   if (entry?.term !== term) return false;
-  const own = entry.type === 'command' ? entry.command : null;
-  return isEqualData(own, command);
+  const entryCommand = entry.type === 'command' ? entry.command : null;
+  return isEqualData(entryCommand, command);
 }
 
 export const stateMachineSafety = invariant<RaftView>(
@@ -231,11 +235,11 @@ export const durability = invariant<RaftView>(
     const { entries } = view.observed;
     const missing = durableLogs(view).map((log) => missingIndexes(entries, log));
     const isOnMajority = (index: string): boolean =>
-      2 * missing.filter((those) => those.includes(index)).length < missing.length;
+      2 * missing.filter((indexes) => indexes.includes(index)).length < missing.length;
     // Fast path: if a majority has every applied entry, the entries that the others lack need not be counted.
     const lagging = missing.filter(({ length }) => length > 0);
     return (
-      2 * lagging.length < missing.length || lagging.every((those) => those.every(isOnMajority))
+      2 * lagging.length < missing.length || lagging.every((indexes) => indexes.every(isOnMajority))
     );
   },
   {
@@ -286,7 +290,7 @@ export function durableState(view: RaftView, address: Address): PersistentState 
  */
 export const progress = alwaysPossible<RaftView>(
   'progress',
-  (view) => leadersOf(view).some(hasCommittedOwn),
+  (view) => leadersOf(view).some(hasCommittedInTerm),
   {
     description:
       'A majority that is up and connected can always elect a leader that commits an entry.',
@@ -295,7 +299,7 @@ export const progress = alwaysPossible<RaftView>(
   },
 );
 
-export const hasCommittedOwn = ({ context: { commit, log, term } }: LiveServer): boolean =>
+export const hasCommittedInTerm = ({ context: { commit, log, term } }: LiveServer): boolean =>
   commit > 0 && termAt(log, commit) === term;
 
 export function hasTermLeft(view: RaftView): boolean {

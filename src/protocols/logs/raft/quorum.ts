@@ -39,10 +39,10 @@ function findClique(
   if (!isEnough([...chosen, ...rest])) return undefined;
   const [next, ...others] = rest;
   if (next === undefined) return chosen;
-  const friends = others.filter((other) => reaches(view, next, other));
+  const neighbours = others.filter((other) => reaches(view, next, other));
   return (
-    findClique(view, [...chosen, next], friends, isEnough) ??
-    (friends.length === others.length ? undefined : findClique(view, chosen, others, isEnough))
+    findClique(view, [...chosen, next], neighbours, isEnough) ??
+    (neighbours.length === others.length ? undefined : findClique(view, chosen, others, isEnough))
   );
 }
 /** A client or an administrator. */

@@ -7,7 +7,7 @@ const fixedDelays = { latency: constant(10), forceLatency: constant(5), horizonM
 /** Clients start after the first election. */
 const afterFirstElection = { ...fixedDelays, think: constant(400) } as const;
 /** The candidates of each term, so that every seed gives the same leaders. */
-const inTurn = { standing: 's1 s2 s3 s1 s2 s3' } as const;
+const rotatingCandidates = { standing: 's1 s2 s3 s1 s2 s3' } as const;
 
 const crash = (node: string, moment: 'before' | 'after', nth: number, message: string) =>
   ({ fault: 'crash', node, point: { moment, nth, message } }) as const;
@@ -39,7 +39,7 @@ export const scenarios = {
   'leader-crash': {
     description:
       'The leader crashes after applying a command, before it responds: the next leader responds.',
-    parameters: inTurn,
+    parameters: rotatingCandidates,
     ...afterFirstElection,
     faults: [{ ...crash('s1', 'before', 1, 'Response'), forMs: 1500 }],
   },
@@ -51,7 +51,7 @@ export const scenarios = {
   },
   'follower-crash': {
     description: 'A follower is down for a second, and catches up after it restarts.',
-    parameters: { ...inTurn, commands: 5 },
+    parameters: { ...rotatingCandidates, commands: 5 },
     ...fixedDelays,
     think: constant(200),
     faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1000 }],
@@ -59,7 +59,7 @@ export const scenarios = {
   'snapshot-installed': {
     description:
       'A follower is down while the others compact their logs, and catches up by a snapshot.',
-    parameters: { ...inTurn, commands: 6, snapshotEvery: 2 },
+    parameters: { ...rotatingCandidates, commands: 6, snapshotEvery: 2 },
     ...fixedDelays,
     think: constant(200),
     faults: [{ fault: 'crash', node: 's3', atMs: 350, forMs: 1000 }],
@@ -67,13 +67,13 @@ export const scenarios = {
   'leader-cut-off': {
     description:
       'The leader is partitioned away: its unreplicated entries are overwritten when it reconnects.',
-    parameters: { ...inTurn, commands: 3 },
+    parameters: { ...rotatingCandidates, commands: 3 },
     ...afterFirstElection,
     faults: [{ fault: 'partition', groups: [['s1', 'c1']], atMs: 390, forMs: 1200 }],
   },
   'no-majority': {
     description: 'Two of three servers crash: as expected, nothing is committed any more.',
-    parameters: { ...inTurn, commands: 3 },
+    parameters: { ...rotatingCandidates, commands: 3 },
     ...afterFirstElection,
     faults: [
       { fault: 'crash', node: 's2', atMs: 500 },

@@ -19,7 +19,7 @@ import { onPreVote, preVoteActions, preVoteGuards } from './core/pre-vote.ts';
 import { leaderActions, leaderGuards, replicateAndPersist } from './core/replication.ts';
 import { serverSetup } from './core/state.ts';
 import { onHigherTerm, termActions, termGuards } from './core/terms.ts';
-import { orderActions, orderGuards } from './membership/admin-requests.ts';
+import { adminActions, adminGuards } from './membership/admin-requests.ts';
 import { catchUpActions, catchUpGuards, catchUpTransitions } from './membership/catch-up.ts';
 import { jointActions, jointGuards } from './membership/joint-consensus.ts';
 import { transferActions, transferGuards } from './membership/leadership-transfer.ts';
@@ -44,7 +44,7 @@ export const server = serverSetup
       ...duplicateRequestRules(logOnly).guards,
       ...leaseGuards,
       ...snapshotGuards,
-      ...orderGuards,
+      ...adminGuards,
       ...membershipGuards,
       ...catchUpGuards,
       ...jointGuards,
@@ -61,7 +61,7 @@ export const server = serverSetup
       ...duplicateRequestRules(logOnly).actions,
       ...leaseActions,
       ...snapshotActions,
-      ...orderActions,
+      ...adminActions,
       ...membershipActions,
       ...catchUpActions,
       ...jointActions,
@@ -241,11 +241,11 @@ export const server = serverSetup
 
 /** A server that applies committed commands to this state machine. */
 export function serverOf(machine: StateMachine | SessionStateMachine): typeof server {
-  const repeated = duplicateRequestRules(machine);
+  const duplicateRules = duplicateRequestRules(machine);
   return server.provide({
-    guards: repeated.guards,
+    guards: duplicateRules.guards,
     actions: {
-      ...repeated.actions,
+      ...duplicateRules.actions,
       ...applyActions(machine),
       ...readIndexActions(machine),
       ...leaseReadActions(machine),

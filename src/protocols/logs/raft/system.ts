@@ -40,8 +40,8 @@ export const raft = defineSystem({
   },
   nodes: (parameters) => {
     const { servers, clients, commands, electionMaxMs } = parameters;
-    const operationsOf = (who: string) =>
-      Array.from({ length: commands }, (_, index) => `${who}.${index + 1}`);
+    const operationsOf = (owner: string) =>
+      Array.from({ length: commands }, (_, index) => `${owner}.${index + 1}`);
     return {
       ...raftServers(parameters, logOnly, (server) =>
         clients > 0

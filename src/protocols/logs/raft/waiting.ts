@@ -21,8 +21,8 @@ const waitingClients = ({ all }: RaftView): readonly Address[] =>
  */
 export function laggards(view: RaftView): readonly Address[] {
   const live = liveServers(view);
-  const most = Math.max(0, ...live.map(({ context }) => context.applied));
-  let last = most;
+  const maxApplied = Math.max(0, ...live.map(({ context }) => context.applied));
+  let last = maxApplied;
   while (last > 0 && view.observed.entries[last]?.command === null) last -= 1;
   return live.filter(({ context }) => context.applied < last).map(({ address }) => address);
 }
@@ -42,17 +42,17 @@ export function blocked(view: RaftView): string | undefined {
   const bound = exhaustedBound(liveServers(view));
   return bound !== undefined && quorumOf(view) !== undefined
     ? bound
-    : (faultThatBlocks(view) ?? bound);
+    : (blockingFault(view) ?? bound);
 }
 
-function faultThatBlocks(view: RaftView): string | undefined {
-  const helpful = serversThatCanProgress(view);
-  if (helpful.length === 0) {
+function blockingFault(view: RaftView): string | undefined {
+  const progressing = serversThatCanProgress(view);
+  if (progressing.length === 0) {
     if (quorumOf(view) !== undefined) return 'no server that could be elected reaches a majority';
     const down = serversOf(view).filter(({ up }) => !up);
     const names = down.map(({ address }) => address).join(', ');
-    const why = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
-    return `no majority of the servers is up and connected${why}`;
+    const reason = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
+    return `no majority of the servers is up and connected${reason}`;
   }
   const clients = waitingClients(view);
   // A client that reaches servers but gets no response keeps retrying, so some server always lacks the last command.
@@ -61,9 +61,9 @@ function faultThatBlocks(view: RaftView): string | undefined {
   );
   const waiting = [...clients, ...(isBusy ? [] : laggards(view))];
   if (waiting.length === 0) return undefined;
-  const near = helpful.filter((other) => waiting.some((one) => reaches(view, one, other)));
-  const disruptors = near.map((one) => disruptiveServer(view, one));
-  if (near.length > 0)
+  const reachable = progressing.filter((other) => waiting.some((one) => reaches(view, one, other)));
+  const disruptors = reachable.map((one) => disruptiveServer(view, one));
+  if (reachable.length > 0)
     return disruptors.includes(undefined)
       ? undefined
       : `${disruptors[0]} does not hear everybody and forces out leaders by ever higher terms`;
@@ -92,7 +92,7 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
       isAtLeastAsUpToDate(lastPosition(one.context.log), lastPosition(log)),
     ).length >= needed;
   /** Heartbeats suppress elections even if the leader gets no responses, unless it uses CheckQuorum (6.2). */
-  const isSilenced = (one: LiveServer): boolean =>
+  const isSuppressed = (one: LiveServer): boolean =>
     leading.some(
       (other) =>
         other !== one &&
@@ -101,7 +101,7 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
         (hasMajority(other) || !other.context.checkQuorum),
     );
   return live
-    .filter((one) => (one.in('leader') ? hasMajority(one) : isElectable(one)) && !isSilenced(one))
+    .filter((one) => (one.in('leader') ? hasMajority(one) : isElectable(one)) && !isSuppressed(one))
     .map(({ address }) => address);
 }
 
@@ -112,12 +112,13 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
  */
 function disruptiveServer(view: RaftView, leader: Address): Address | undefined {
   const live = liveServers(view);
-  const hears = (from: Address, to: Address): boolean => from === to || view.isConnected(from, to);
-  const isDeaf = ({ address, context }: LiveServer): boolean =>
+  const canSend = (from: Address, to: Address): boolean =>
+    from === to || view.isConnected(from, to);
+  const isDisruptive = ({ address, context }: LiveServer): boolean =>
     !context.preVote &&
     !context.checkQuorum &&
     context.leaseMs === 0 &&
-    !hears(leader, address) &&
-    live.some((other) => hears(address, other.address) && reaches(view, other.address, leader));
-  return live.find(isDeaf)?.address;
+    !canSend(leader, address) &&
+    live.some((other) => canSend(address, other.address) && reaches(view, other.address, leader));
+  return live.find(isDisruptive)?.address;
 }

@@ -36,17 +36,17 @@ import { haveConsistentLogs } from '../../../../src/patterns/orchestrators/distr
 import type { ServiceData } from '../../../../src/patterns/order/service-data.ts';
 import { entriesOf } from '../../../../src/patterns/services/table.ts';
 import type { Case } from './cases.ts';
-import { againMs, isUnknown, services, workflowsOf } from './compiled.ts';
+import { isUnknown, retryDelayMs, services, workflowsOf } from './compiled.ts';
 import { gate, next } from './programs.ts';
 import { type End, isAllowed } from './reference.ts';
 
-const retried = retry({ attempts: 3, backoff: { kind: 'constant', ms: 10 } });
+const retryPolicy = retry({ attempts: 3, backoff: { kind: 'constant', ms: 10 } });
 const limit = timeout({ after: uniform(20, 60) });
 const breaker = circuitBreaker({ window: { kind: 'consecutive', failures: 2 } });
 const stacks: Readonly<Record<Case['policies'], Readonly<Record<string, readonly Policy[]>>>> = {
   none: {},
-  retry: { flaky: [retried], late: [retried], narrow: [retried] },
-  all: { flaky: [retried, breaker, bulkhead({ limit: 1 }), limit], declines: [retried] },
+  retry: { flaky: [retryPolicy], late: [retryPolicy], narrow: [retryPolicy] },
+  all: { flaky: [retryPolicy, breaker, bulkhead({ limit: 1 }), limit], declines: [retryPolicy] },
   fallback: { flaky: [fallback({ give: { kind: 'value', value: 'fallback' } }), limit] },
   failover: { flaky: [failover({ targets: ['flaky', 'backup'] })] },
 };
@@ -58,7 +58,7 @@ const requestMs = ({ isEarly, coordination }: Case): number =>
 
 /** Sends the request until it has a response. Without faults it sends it once. */
 function client(all: Services<string>, one: Case) {
-  const isOnce = one.crashes.length === 0 && one.fault === 'none';
+  const isFaultFree = one.crashes.length === 0 && one.fault === 'none';
   const machine = setup({
     types: {} as { events: Received<Reply | Failed>; emitted: Effect },
     actions: {
@@ -76,7 +76,7 @@ function client(all: Services<string>, one: Case) {
       idle: { after: { [requestMs(one)]: 'waiting' } },
       waiting: {
         entry: 'request',
-        after: isOnce ? {} : { 200: { target: 'waiting', reenter: true } },
+        after: isFaultFree ? {} : { 200: { target: 'waiting', reenter: true } },
       },
       served: {},
     },
@@ -102,7 +102,7 @@ function faultsOf(one: Case): readonly Fault[] {
       forMs,
     };
   });
-  const during = { atMs: start + 20 + (one.seed % 40), forMs: 400 };
+  const faultWindow = { atMs: start + 20 + (one.seed % 40), forMs: 400 };
   switch (one.fault) {
     case 'none':
       return crashes;
@@ -119,7 +119,7 @@ function faultsOf(one: Case): readonly Fault[] {
       return [
         ...crashes,
         ...['late', 'flaky', 'stock'].map(
-          (node): Fault => ({ fault: 'crash', node, atMs: during.atMs + 60, forMs: 20 }),
+          (node): Fault => ({ fault: 'crash', node, atMs: faultWindow.atMs + 60, forMs: 20 }),
         ),
       ];
     case 'death':
@@ -130,7 +130,7 @@ function faultsOf(one: Case): readonly Fault[] {
         ['orchestrator1', id] as const,
         [id, 'orchestrator1'] as const,
       ]);
-      return [{ fault: 'partition', links, ...during }];
+      return [{ fault: 'partition', links, ...faultWindow }];
     }
   }
 }
@@ -138,7 +138,7 @@ function faultsOf(one: Case): readonly Fault[] {
 function operationsOf(one: Case) {
   const process = one.coordination === 'central' ? 'orchestrator1/desk' : 'orchestrator1/journal';
   const step = `main:k:${gate}`;
-  const acts = {
+  const operatorActions = {
     cancel: { type: 'CANCEL_WORKFLOW', workflow: 'main', key: 'k' },
     skip: { type: 'SKIP_STEP', step, output: 'skipped' },
     retry: { type: 'RETRY_STEP', step },
@@ -148,7 +148,7 @@ function operationsOf(one: Case) {
   const deploys = release === null ? [] : [deploy];
   if (operator === null) return deploys;
   const afterMs = operator.afterMs + (release === null ? requestMs(one) : 0);
-  return [...deploys, { process, operation: acts[operator.act], afterMs }];
+  return [...deploys, { process, operation: operatorActions[operator.act], afterMs }];
 }
 
 function servicesOf(one: Case): Services<string> {
@@ -158,12 +158,15 @@ function servicesOf(one: Case): Services<string> {
   const isAudited = (name: string) => next(name, release) % 3 === 0;
   const second = release === null ? {} : workflowsOf(program, { hasIds, isAudited });
   const workflows = Object.fromEntries(
-    Object.entries(first).map(([id, own]) => [id, second[id] ? [own, second[id]] : own]),
+    Object.entries(first).map(([id, workflowV1]) => [
+      id,
+      second[id] ? [workflowV1, second[id]] : workflowV1,
+    ]),
   );
   const called = Object.values(first).flatMap((workflow) => [...servicesIn(workflow)]);
   const policies = Object.entries(stacks[one.policies]).filter(([id]) => called.includes(id));
   const options = {
-    again: constant(againMs),
+    again: constant(retryDelayMs),
     deploys: [],
     ...(policies.length > 0 && { policies: Object.fromEntries(policies) }),
   };
@@ -194,7 +197,7 @@ function effectsIn(view: View): readonly string[] {
     (view.records(`${id}/desk`).durable as readonly EffectRecord[]).map(
       ({ output }) => `${output}`,
     );
-  const taken = (id: string) => {
+  const unitEffects = (id: string) => {
     const { context } = view.processes[`${id}/units` as never] as { context?: ServiceData };
     return (context === undefined ? [] : entriesOf(context.rows)).flatMap(
       ([row, { free, held }]) =>
@@ -203,7 +206,7 @@ function effectsIn(view: View): readonly string[] {
   };
   return [
     ...['fast', 'slow', 'late', 'narrow', 'declines', 'flaky', 'backup'].flatMap(recorded),
-    ...['stock', 'credit'].flatMap(taken),
+    ...['stock', 'credit'].flatMap(unitEffects),
     ...recorded('audit').filter((item, index, all) => all.indexOf(item) !== index),
   ];
 }
@@ -220,7 +223,7 @@ export interface Comparison {
 }
 
 /** The run ends when all faults are over and the system has been idle for three ticks, which saves most heartbeats. */
-export function simulated(one: Case, rules: Variation = {}, trace = false) {
+export function simulateCase(one: Case, rules: Variation = {}, trace = false) {
   const all = servicesOf(one);
   const faults = faultsOf(one);
   const quietMs = Math.max(
@@ -272,8 +275,8 @@ export const blocks = ({ coordination }: Case): boolean =>
 
 const hasChild = (program: Case['program']): boolean => JSON.stringify(program).includes('"child"');
 
-export function compared(one: Case, rules?: Variation): Comparison {
-  const { done, view, isDiverged } = simulated(one, rules);
+export function compareWithOracle(one: Case, rules?: Variation): Comparison {
+  const { done, view, isDiverged } = simulateCase(one, rules);
   const { responses } = view.observed;
   const effects = effectsIn(view as View);
   const found = { hasRecovered: (done.metrics.marks.recovering ?? 0) > 0, responses, effects };

@@ -21,22 +21,23 @@ import {
 } from '../../../../src/patterns/index.ts';
 import { effectOf, itemsOf, next, type Program, rounds, takesFirst } from './programs.ts';
 
-const once = (ms: number) => ({ time: constant(ms), effects: 'once', concurrency: 100 }) as const;
+const idempotent = (ms: number) =>
+  ({ time: constant(ms), effects: 'once', concurrency: 100 }) as const;
 const resource = { row: (input: unknown) => String(input) };
 
-export const againMs = 100;
+export const retryDelayMs = 100;
 const deadlineMs = 250;
 
 export const services = withResources(
   defineServices({
-    fast: once(8),
-    slow: once(45),
-    flaky: { ...once(25), errorRate: 0.4 },
-    backup: { ...once(10), errorRate: 0.2 },
-    late: { ...once(againMs - 4), errorRate: 0.5 },
-    narrow: { ...once(againMs), concurrency: 1, queue: 0 },
-    declines: { ...once(8), refuses: () => 'declined' },
-    audit: once(15),
+    fast: idempotent(8),
+    slow: idempotent(45),
+    flaky: { ...idempotent(25), errorRate: 0.4 },
+    backup: { ...idempotent(10), errorRate: 0.2 },
+    late: { ...idempotent(retryDelayMs - 4), errorRate: 0.5 },
+    narrow: { ...idempotent(retryDelayMs), concurrency: 1, queue: 0 },
+    declines: { ...idempotent(8), refuses: () => 'declined' },
+    audit: idempotent(15),
     sluggish: { time: constant(deadlineMs + 60), concurrency: 100 },
   }),
   { stock: resource, credit: resource },
@@ -65,7 +66,7 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
       (response, data) =>
         next(name, response === 'skipped' || response === 'fallback' ? response : 'done', data),
     );
-  const passing = (name: string, service: string) =>
+  const passThroughTask = (name: string, service: string) =>
     task(
       service,
       (data) => effectOf(name, data),
@@ -82,7 +83,7 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
     return race(id(`${name}-call`, task(name)), timer);
   }
 
-  function plain(part: Program): Composition {
+  function compilePart(part: Program): Composition {
     const { name } = part;
     switch (part.kind) {
       case 'task':
@@ -94,41 +95,54 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
       case 'deadline':
         return deadline(name, part.against);
       case 'atomic': {
-        const of = (service: string, role = service) =>
+        const serviceStep = (service: string, role = service) =>
           id(`${name}-${role}`, call(`${name}-${role}`, service));
-        const options = { spans: part.spans, ...(part.hasLast && { last: of('late', 'last') }) };
+        const options = {
+          spans: part.spans,
+          ...(part.hasLast && { last: serviceStep('late', 'last') }),
+        };
         // Ids on the tasks alone must be enough.
-        const step = atomic([of('stock'), of('credit')], options);
+        const step = atomic([serviceStep('stock'), serviceStep('credit')], options);
         return sequence(
           step,
           compute(([first]: readonly number[]) => next(name, first)),
         );
       }
       case 'sequence':
-        return id(name, sequence(...part.parts.map(compiled)));
+        return id(name, sequence(...part.parts.map(compileWithAudit)));
       case 'parallel':
-        return sequence(parallel(...part.parts.map(compiled)), joined);
+        return sequence(parallel(...part.parts.map(compileWithAudit)), joined);
       case 'race':
-        return race(...part.parts.map(compiled));
+        return race(...part.parts.map(compileWithAudit));
       case 'forEach': {
         const { concurrency } = part;
-        return sequence(id(name, forEach(itemsOf, compiled(part.body), { concurrency })), joined);
+        return sequence(
+          id(name, forEach(itemsOf, compileWithAudit(part.body), { concurrency })),
+          joined,
+        );
       }
       case 'choice':
-        return choice([takesFirst, compiled(part.parts[0])], compiled(part.parts[1]));
+        return choice(
+          [takesFirst, compileWithAudit(part.parts[0])],
+          compileWithAudit(part.parts[1]),
+        );
       case 'attempt': {
         const caught = ({ error, input }: Caught) =>
           next(isUnknown(error) ? 'unknown' : 'failed', input);
-        return attempt(compiled(part.parts[0])).catch(
-          sequence(compute(caught), compiled(part.parts[1])),
+        return attempt(compileWithAudit(part.parts[0])).catch(
+          sequence(compute(caught), compileWithAudit(part.parts[1])),
         );
       }
       case 'loop':
-        return loop((_, round) => round < rounds, sequence(compute(next), compiled(part.body)), {
-          atMost: rounds,
-        });
+        return loop(
+          (_, round) => round < rounds,
+          sequence(compute(next), compileWithAudit(part.body)),
+          {
+            atMost: rounds,
+          },
+        );
       case 'child':
-        workflows[name] = compiled(part.body);
+        workflows[name] = compileWithAudit(part.body);
         return id(`${name}-call`, task(name));
     }
   }
@@ -136,13 +150,13 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
   const withIdOfGate = (name: string, step: Composition) =>
     name === 'gate' ? withId(name, step) : id(name, step);
 
-  function compiled(part: Program): Composition {
+  function compileWithAudit(part: Program): Composition {
     const audit = `${part.name}-audit`;
     return style.isAudited(part.name)
-      ? sequence(withId(audit, passing(audit, 'audit')), plain(part))
-      : plain(part);
+      ? sequence(withId(audit, passThroughTask(audit, 'audit')), compilePart(part))
+      : compilePart(part);
   }
 
-  workflows.main = compiled(program);
+  workflows.main = compileWithAudit(program);
   return workflows;
 }

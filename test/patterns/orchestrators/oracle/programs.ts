@@ -94,11 +94,12 @@ function programsOf(depth: number, mayBeAtomic: boolean): fc.Arbitrary<Program> 
   );
 }
 
-function named(program: Program, own: string): Program {
-  if ('body' in program) return { ...program, name: own, body: named(program.body, `${own}1`) };
-  if (!('parts' in program)) return { ...program, name: own };
-  const parts = program.parts.map((part, index) => named(part, `${own}${index + 1}`));
-  return { ...program, name: own, parts } as Program;
+function assignNames(program: Program, ownName: string): Program {
+  if ('body' in program)
+    return { ...program, name: ownName, body: assignNames(program.body, `${ownName}1`) };
+  if (!('parts' in program)) return { ...program, name: ownName };
+  const parts = program.parts.map((part, index) => assignNames(part, `${ownName}${index + 1}`));
+  return { ...program, name: ownName, parts } as Program;
 }
 
 /** The step that operators skip and retry. */
@@ -107,7 +108,7 @@ export const gate = 'gate';
 /** A generated part, then two steps whose effects show what it has decided. */
 export function workflowOf(body: Program): Program {
   const parts: readonly Program[] = [
-    named(body, 's'),
+    assignNames(body, 's'),
     { name: gate, kind: 'task', service: 'slow' },
     { name: 'end', kind: 'task', service: 'fast' },
   ];

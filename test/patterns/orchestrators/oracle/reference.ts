@@ -37,7 +37,7 @@ export function isAllowed(program: Program, observed: Execution, permitted: Perm
 }
 
 const isValue = (end: End): end is number => typeof end === 'number';
-const ending = (effects: readonly string[], ...ends: readonly End[]): readonly Execution[] =>
+const executionsOf = (effects: readonly string[], ...ends: readonly End[]): readonly Execution[] =>
   ends.map((end) => ({ end, effects }));
 
 /** Equal executions count once, which keeps the products of branches small. */
@@ -50,7 +50,7 @@ function distinct(executions: readonly Execution[]): readonly Execution[] {
 }
 
 /** Continues each execution for which `rest` has a continuation. */
-function continued(
+function extend(
   executions: readonly Execution[],
   rest: (end: End) => readonly Execution[] | undefined,
 ): readonly Execution[] {
@@ -65,14 +65,14 @@ function continued(
 }
 
 /** Every combination of the executions of two branches, with the ends that `endsOf` allows for it. */
-function combined(
+function combine(
   [left = [], right = []]: readonly (readonly Execution[])[],
   endsOf: (ends: readonly End[]) => readonly End[],
 ): readonly Execution[] {
   return distinct(
     left.flatMap((item) =>
       right.flatMap((other) =>
-        ending([...item.effects, ...other.effects], ...endsOf([item.end, other.end])),
+        executionsOf([...item.effects, ...other.effects], ...endsOf([item.end, other.end])),
       ),
     ),
   );
@@ -89,20 +89,20 @@ const endsOfRace = (ends: readonly End[]): readonly End[] => {
 
 /** Enumerates the executions of a part that have only observed effects. Any part can be cancelled before it starts. */
 function interpreter(observed: ReadonlySet<string>, permitted: Permitted) {
-  const then = (first: readonly Execution[], part: (data: number) => readonly Execution[]) =>
-    continued(first, (end) => (isValue(end) ? part(end) : undefined));
+  const andThen = (first: readonly Execution[], part: (data: number) => readonly Execution[]) =>
+    extend(first, (end) => (isValue(end) ? part(end) : undefined));
 
   function task(name: string, service: string, data: number): readonly Execution[] {
     const effect = effectOf(name, data);
-    const either: End[] = ['cancelled'];
-    const without: End[] = [];
-    if (permitted.skip && name === gate) either.push(next(name, 'skipped', data));
-    if (service === 'flaky' && permitted.fallback) either.push(next(name, 'fallback', data));
-    else if (service !== 'fast' && service !== 'slow') without.push('failed');
-    if (service === 'flaky' && permitted.unknown) either.push('unknown');
+    const endsEitherWay: End[] = ['cancelled'];
+    const endsWithoutEffect: End[] = [];
+    if (permitted.skip && name === gate) endsEitherWay.push(next(name, 'skipped', data));
+    if (service === 'flaky' && permitted.fallback) endsEitherWay.push(next(name, 'fallback', data));
+    else if (service !== 'fast' && service !== 'slow') endsWithoutEffect.push('failed');
+    if (service === 'flaky' && permitted.unknown) endsEitherWay.push('unknown');
     return observed.has(effect)
-      ? ending([effect], next(name, 'done', data), ...either)
-      : ending([], ...without, ...either);
+      ? executionsOf([effect], next(name, 'done', data), ...endsEitherWay)
+      : executionsOf([], ...endsWithoutEffect, ...endsEitherWay);
   }
 
   function executions(part: Program, data: number): readonly Execution[] {
@@ -111,45 +111,49 @@ function interpreter(observed: ReadonlySet<string>, permitted: Permitted) {
         return task(part.name, part.service, data);
       case 'wait':
       case 'deadline':
-        return ending([], data, 'cancelled');
+        return executionsOf([], data, 'cancelled');
       case 'fail':
-        return ending([], 'failed', 'cancelled');
+        return executionsOf([], 'failed', 'cancelled');
       case 'atomic': {
         const names = ['stock', 'credit', ...(part.hasLast ? ['last'] : [])];
         const all = names.map((name) => effectOf(`${part.name}-${name}`, data));
         const isDone = all.every((effect) => observed.has(effect));
         return isDone
-          ? ending(all, next(part.name, next(`${part.name}-stock`, 'done', data)), 'cancelled')
-          : ending([], 'failed', 'cancelled');
+          ? executionsOf(
+              all,
+              next(part.name, next(`${part.name}-stock`, 'done', data)),
+              'cancelled',
+            )
+          : executionsOf([], 'failed', 'cancelled');
       }
       case 'sequence':
         return part.parts.reduce(
-          (before, step) => then(before, (value) => executions(step, value)),
-          ending([], data),
+          (before, step) => andThen(before, (value) => executions(step, value)),
+          executionsOf([], data),
         );
       case 'parallel':
       case 'race':
-        return combined(
+        return combine(
           part.parts.map((branch) => executions(branch, data)),
           part.kind === 'race' ? endsOfRace : endsOfAll,
         );
       case 'forEach':
-        return combined(
+        return combine(
           itemsOf(data).map((item) => executions(part.body, item)),
           endsOfAll,
         );
       case 'choice':
         return executions(part.parts[takesFirst(data) ? 0 : 1], data);
       case 'attempt':
-        return continued(executions(part.parts[0], data), (end) =>
+        return extend(executions(part.parts[0], data), (end) =>
           end === 'failed' || end === 'unknown'
             ? executions(part.parts[1], next(end, data))
             : undefined,
         );
       case 'loop': {
-        let all = ending([], data);
+        let all = executionsOf([], data);
         for (let round = 0; round < rounds; round++)
-          all = then(all, (value) => executions(part.body, next(value)));
+          all = andThen(all, (value) => executions(part.body, next(value)));
         return all;
       }
       case 'child':

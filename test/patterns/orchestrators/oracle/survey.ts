@@ -2,7 +2,7 @@
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { type Case, cases, coordinations } from './cases.ts';
-import { blocks, type Comparison, compared } from './compared.ts';
+import { blocks, type Comparison, compareWithOracle } from './compared.ts';
 
 /** The acceptable results of a case. In theory, some protocols may block or diverge under some faults. */
 function expectedResults(one: Case): readonly Comparison['result'][] {
@@ -18,22 +18,22 @@ const hasCrash = ({ fault, crashes }: Case): boolean =>
 export function survey(seed: number, count: number) {
   const all = fc
     .sample(cases, { seed, numRuns: count })
-    .map((item) => ({ one: item, ...compared(item) }));
-  const wrong = all.filter(({ one, result }) => !expectedResults(one).includes(result));
-  expect(wrong.slice(0, 3)).toEqual([]);
-  const having = (result: Comparison['result']) => all.filter((item) => item.result === result);
-  const kinds = (some: typeof all) =>
-    coordinations.filter((kind) => some.some(({ one }) => one.coordination === kind));
-  expect(kinds(having('agrees'))).toEqual(coordinations);
-  expect(kinds(having('blocked'))).toEqual(['central', '2pc']);
-  expect(kinds(having('diverged'))).toEqual(['3pc']);
+    .map((item) => ({ one: item, ...compareWithOracle(item) }));
+  const unexpected = all.filter(({ one, result }) => !expectedResults(one).includes(result));
+  expect(unexpected.slice(0, 3)).toEqual([]);
+  const withResult = (result: Comparison['result']) => all.filter((item) => item.result === result);
+  const kinds = (subset: typeof all) =>
+    coordinations.filter((kind) => subset.some(({ one }) => one.coordination === kind));
+  expect(kinds(withResult('agrees'))).toEqual(coordinations);
+  expect(kinds(withResult('blocked'))).toEqual(['central', '2pc']);
+  expect(kinds(withResult('diverged'))).toEqual(['3pc']);
   const crashed = all.filter(({ one }) => hasCrash(one));
   const recovered = crashed.filter(({ hasRecovered }) => hasRecovered).length;
   expect(recovered).toBeGreaterThanOrEqual(crashed.length / 2);
   return {
-    agreed: having('agrees').length,
-    blocked: having('blocked').length,
-    diverged: having('diverged').length,
+    agreed: withResult('agrees').length,
+    blocked: withResult('blocked').length,
+    diverged: withResult('diverged').length,
     crashed: crashed.length,
     recovered,
   };

@@ -34,19 +34,19 @@ import {
 } from '../../../../src/patterns/resilience/index.ts';
 import {
   calls,
-  hows,
-  later,
-  oneByOne,
-  overlapping,
-  type Scripted,
+  outcomesOf,
+  overlappingCalls,
+  runWithLibrary,
+  runWithPolicies,
+  type ScriptedCall,
   type ScriptResult,
-  scripts,
-  throughLibrary,
-  throughPolicies,
-  underFakeTime,
+  schedule,
+  scriptCount,
+  sequentialCalls,
+  withFakeTimers,
 } from './scripted.ts';
 
-const named = (error: Error): string => {
+const errorCodeOf = (error: Error): string => {
   if (error instanceof BrokenCircuitError) return 'breaker-open';
   if (error instanceof BulkheadRejectedError) return 'bulkhead-full';
   if (error instanceof TaskCancelledError) return 'timeout';
@@ -59,22 +59,22 @@ interface Library {
 }
 
 /** The time at which the breaker first closed again. */
-interface Closing {
+interface CloseTime {
   readonly firstClosedMs: number;
 }
 
 /** Creates the library's policy afresh for each script, under fake timers. */
-const theirs = (
-  make: () => Library,
-  script: readonly Scripted[],
-): Promise<ScriptResult & Closing> =>
-  underFakeTime(async () => {
-    const policy = make();
+const runLibrary = (
+  createPolicy: () => Library,
+  script: readonly ScriptedCall[],
+): Promise<ScriptResult & CloseTime> =>
+  withFakeTimers(async () => {
+    const policy = createPolicy();
     let firstClosedMs = Number.POSITIVE_INFINITY;
     policy.onReset?.(() => {
       firstClosedMs = Math.min(firstClosedMs, Date.now());
     });
-    const text = await throughLibrary((work) => policy.execute(work), script, named);
+    const text = await runWithLibrary((work) => policy.execute(work), script, errorCodeOf);
     return { ...text, firstClosedMs };
   });
 
@@ -82,29 +82,29 @@ const theirs = (
  * Expects every call to start and end the same in both. With `untilClosed`, compares only the calls made before a probe
  * closes the breaker.
  */
-async function alike<T>(
+async function expectSameBehaviour<T>(
   arbitrary: fc.Arbitrary<T>,
-  of: (input: T) => {
-    readonly make: () => Library;
+  setupOf: (input: T) => {
+    readonly createPolicy: () => Library;
     readonly ours: Policy;
-    readonly script: readonly Scripted[];
+    readonly script: readonly ScriptedCall[];
     readonly untilClosed?: true;
   },
   seed: number,
 ): Promise<void> {
   await fc.assert(
     fc.asyncProperty(arbitrary, async (input) => {
-      const { make, ours, script, untilClosed } = of(input);
-      const expected = await theirs(make, script);
+      const { createPolicy: make, ours, script, untilClosed } = setupOf(input);
+      const expected = await runLibrary(make, script);
       const compared = script.filter(
         ({ atMs }) => untilClosed !== true || atMs < expected.firstClosedMs,
       );
-      const observed = throughPolicies([ours], compared);
+      const observed = runWithPolicies([ours], compared);
       expect(observed.ends).toEqual(expected.ends.slice(0, compared.length));
       const started = expected.begun.filter((line) => Number(line.split(' ')[0]) < compared.length);
       expect([...observed.begun].sort()).toEqual([...started].sort());
     }),
-    { seed, numRuns: scripts },
+    { seed, numRuns: scriptCount },
   );
 }
 
@@ -120,16 +120,16 @@ const ourBreaker = (window: Window): Policy =>
 
 describe('cockatiel and our policies agree', () => {
   test('with retries: as many attempts, after the same waits', () =>
-    alike(
+    expectSameBehaviour(
       fc.record({
-        script: oneByOne(1),
+        script: sequentialCalls(1),
         attempts: fc.integer({ min: 1, max: 5 }),
         ms: fc.integer({ min: 1, max: 40 }),
         isConstant: fc.boolean(),
       }),
       ({ script, attempts, ms, isConstant }) => ({
         script,
-        make: () =>
+        createPolicy: () =>
           retryOf(handleAll, {
             maxAttempts: attempts - 1,
             backoff: isConstant
@@ -151,11 +151,11 @@ describe('cockatiel and our policies agree', () => {
     ));
 
   test('with a breaker of failures in a row', () =>
-    alike(
-      fc.record({ script: oneByOne(25), failures: fc.integer({ min: 1, max: 4 }) }),
+    expectSameBehaviour(
+      fc.record({ script: sequentialCalls(25), failures: fc.integer({ min: 1, max: 4 }) }),
       ({ script, failures }) => ({
         script,
-        make: breakerOver(() => new ConsecutiveBreaker(failures)),
+        createPolicy: breakerOver(() => new ConsecutiveBreaker(failures)),
         ours: ourBreaker({ kind: 'consecutive', failures }),
       }),
       2,
@@ -164,9 +164,9 @@ describe('cockatiel and our policies agree', () => {
   const ratio = fc.constantFrom(0.25, 0.5, 0.75);
 
   test('with a breaker over a window of counts, until a probe has closed it', () =>
-    alike(
+    expectSameBehaviour(
       fc.record({
-        script: oneByOne(25),
+        script: sequentialCalls(25),
         size: fc.integer({ min: 1, max: 6 }),
         less: fc.nat(5),
         ratio,
@@ -176,7 +176,7 @@ describe('cockatiel and our policies agree', () => {
         return {
           script,
           untilClosed: true,
-          make: breakerOver(
+          createPolicy: breakerOver(
             () => new CountBreaker({ threshold: ratio, size, minimumNumberOfCalls: minimum }),
           ),
           ours: ourBreaker({ kind: 'count', size, minimum, ratio }),
@@ -186,13 +186,13 @@ describe('cockatiel and our policies agree', () => {
     ));
 
   test('with a breaker over a window of time, within the window', () =>
-    alike(
-      fc.record({ script: oneByOne(25), minimum: fc.integer({ min: 1, max: 6 }), ratio }),
+    expectSameBehaviour(
+      fc.record({ script: sequentialCalls(25), minimum: fc.integer({ min: 1, max: 6 }), ratio }),
       ({ script, minimum, ratio }) => ({
         script,
         untilClosed: true,
         // At most 25 calls of at most 140 ms each, so no bucket of the window expires.
-        make: breakerOver(
+        createPolicy: breakerOver(
           () => new SamplingBreaker({ threshold: ratio, duration: 5000, minimumRps: minimum / 5 }),
         ),
         ours: ourBreaker({ kind: 'time', ms: 5000, slices: 5, minimum, ratio }),
@@ -201,30 +201,30 @@ describe('cockatiel and our policies agree', () => {
     ));
 
   test('with a bulkhead, where no call is made in the moment in which another ends', () =>
-    alike(
+    expectSameBehaviour(
       fc.record({
-        script: overlapping(18),
+        script: overlappingCalls(18),
         limit: fc.integer({ min: 1, max: 3 }),
         queue: fc.integer({ min: 0, max: 3 }),
       }),
       ({ script, limit, queue }) => ({
         script,
-        make: () => bulkheadOf(limit, queue),
+        createPolicy: () => bulkheadOf(limit, queue),
         ours: bulkhead({ limit, queue }),
       }),
       5,
     ));
 
   test('with a timeout: the call is abandoned, or ends late if the work ignores cancellation', () =>
-    alike(
+    expectSameBehaviour(
       fc.record({
-        script: overlapping(10),
+        script: overlappingCalls(10),
         afterMs: fc.integer({ min: 1, max: 10 }).map((n) => n * 100 + 50),
         mode: fc.constantFrom('abandon' as const, 'cooperate' as const),
       }),
       ({ script, afterMs, mode }) => ({
         script,
-        make: () =>
+        createPolicy: () =>
           timeoutOf(
             afterMs,
             mode === 'abandon' ? TimeoutStrategy.Aggressive : TimeoutStrategy.Cooperative,
@@ -238,7 +238,7 @@ describe('cockatiel and our policies agree', () => {
 describe('cockatiel differs from us:', () => {
   test('its exponent is not used by the generator without jitter', async () => {
     const script = calls([0, 'error']);
-    const make = () =>
+    const createPolicy = () =>
       retryOf(handleAll, {
         maxAttempts: 3,
         backoff: new ExponentialBackoff({
@@ -248,58 +248,65 @@ describe('cockatiel differs from us:', () => {
         }),
       });
     // Waits of 100, 200 and 400 ms, and of 100, 300 and 900 ms.
-    expect((await theirs(make, script)).begun).toEqual(['0 0', '0 101', '0 302', '0 703']);
+    expect((await runLibrary(createPolicy, script)).begun).toEqual([
+      '0 0',
+      '0 101',
+      '0 302',
+      '0 703',
+    ]);
     const actual = retry({
       attempts: 4,
       backoff: { kind: 'exponential', ms: 100, factor: 3, jitter: 'none' },
     });
-    expect(throughPolicies([actual], script).begun).toEqual(['0 0', '0 101', '0 402', '0 1303']);
+    expect(runWithPolicies([actual], script).begun).toEqual(['0 0', '0 101', '0 402', '0 1303']);
   });
 
   test('its window of time moves by one slice a call, so that failures outlive an idle minute', async () => {
     const four = [0, 10, 20, 30].map((atMs) => [atMs, 'error'] as const);
     const script = calls(...four, [60_000, 'error'], [60_010, null]);
-    const make = breakerOver(
+    const createPolicy = breakerOver(
       () => new SamplingBreaker({ threshold: 0.5, duration: 5000, minimumRps: 1 }),
     );
-    expect(hows(await theirs(make, script))[5]).toBe('breaker-open');
+    expect(outcomesOf(await runLibrary(createPolicy, script))[5]).toBe('breaker-open');
     const actual = ourBreaker({ kind: 'time', ms: 5000, slices: 5, minimum: 5, ratio: 0.5 });
-    expect(hows(throughPolicies([actual], script))[5]).toBe('reply');
+    expect(outcomesOf(runWithPolicies([actual], script))[5]).toBe('reply');
   });
 
   test('its bulkhead lets a newcomer overtake the queue, and then rejects one that has waited', async () => {
-    const text = await underFakeTime(async () => {
+    const text = await withFakeTimers(async () => {
       const policy = bulkheadOf(1, 1);
       const newcomers: Promise<string>[] = [];
-      const ask = () =>
-        newcomers.push(policy.execute(async () => 'reply').catch((error: Error) => named(error)));
-      const observed = await throughLibrary(
+      const sendCall = () =>
+        newcomers.push(
+          policy.execute(async () => 'reply').catch((error: Error) => errorCodeOf(error)),
+        );
+      const observed = await runWithLibrary(
         (work, index) =>
           policy.execute(() => {
             const response = work();
             // Callers that wait for the same response would both retry as soon as it arrives.
-            if (index === 0) later(1, () => response.then(() => [ask(), ask()]));
+            if (index === 0) schedule(1, () => response.then(() => [sendCall(), sendCall()]));
             return response;
           }),
         calls([0, null, 100], [10, null]),
-        named,
+        errorCodeOf,
       );
-      return { seen: hows(observed), newcomers: await Promise.all(newcomers) };
+      return { seen: outcomesOf(observed), newcomers: await Promise.all(newcomers) };
     });
     expect(text).toEqual({ seen: ['reply', 'bulkhead-full'], newcomers: ['reply', 'reply'] });
     // With our bulkhead, a call that arrives with the response cannot overtake the queued one.
     const script = calls([0, null, 100], [10, null], [100, null], [100, null]);
-    const actual = throughPolicies([bulkhead({ limit: 1, queue: 1 })], script);
+    const actual = runWithPolicies([bulkhead({ limit: 1, queue: 1 })], script);
     expect(actual.ends[1]).toBe('reply 101');
   });
 
   test('an error that it does not handle closes it half-open', async () => {
     const script = calls([0, 'error'], [100, 'mistake']);
-    const make = breakerOver(() => new ConsecutiveBreaker(1));
+    const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));
     const state = async () => {
       let policy: CircuitBreakerPolicy | undefined;
-      await theirs(() => {
-        policy = make();
+      await runLibrary(() => {
+        policy = createPolicy();
         return policy;
       }, script);
       return policy?.state;
@@ -307,24 +314,27 @@ describe('cockatiel differs from us:', () => {
     // The breaker is closed, although no probe has succeeded.
     expect(await state()).toBe(0);
     const actual = ourBreaker({ kind: 'consecutive', failures: 1 });
-    expect(throughPolicies([actual], script).marks).toEqual(['opened', 'half-opened']);
+    expect(runWithPolicies([actual], script).marks).toEqual(['opened', 'half-opened']);
   });
 
   test('a failure of a call from before it opened opens it again', async () => {
     // The first call fails at 200 ms, after the third has closed the breaker again.
     const script = calls([0, 'error', 200], [10, 'error'], [100, null], [210, null]);
-    const make = breakerOver(() => new ConsecutiveBreaker(1));
-    expect(hows(await theirs(make, script))[3]).toBe('breaker-open');
+    const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));
+    expect(outcomesOf(await runLibrary(createPolicy, script))[3]).toBe('breaker-open');
     const actual = ourBreaker({ kind: 'consecutive', failures: 1 });
-    expect(hows(throughPolicies([actual], script))[3]).toBe('reply');
+    expect(outcomesOf(runWithPolicies([actual], script))[3]).toBe('reply');
   });
 
   test('when half-open, further calls wait for the probe', async () => {
     const script = calls([0, 'error'], [100, null, 50], [110, null]);
-    const make = breakerOver(() => new ConsecutiveBreaker(1));
-    expect((await theirs(make, script)).ends.slice(1)).toEqual(['reply 150', 'reply 151']);
+    const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));
+    expect((await runLibrary(createPolicy, script)).ends.slice(1)).toEqual([
+      'reply 150',
+      'reply 151',
+    ]);
     const actual = ourBreaker({ kind: 'consecutive', failures: 1 });
-    expect(throughPolicies([actual], script).ends.slice(1)).toEqual([
+    expect(runWithPolicies([actual], script).ends.slice(1)).toEqual([
       'reply 150',
       'breaker-open 110',
     ]);
@@ -333,22 +343,27 @@ describe('cockatiel differs from us:', () => {
   test('the probe that closes it counts as the first result of the new window', async () => {
     // For cockatiel, the probe and the next failure fill the window of two. Ours holds only the failure.
     const script = calls([0, 'error'], [1, 'error'], [100, null], [110, 'error'], [120, null]);
-    const make = breakerOver(() => new CountBreaker({ threshold: 0.25, size: 2 }));
-    expect(hows(await theirs(make, script))[4]).toBe('breaker-open');
+    const createPolicy = breakerOver(() => new CountBreaker({ threshold: 0.25, size: 2 }));
+    expect(outcomesOf(await runLibrary(createPolicy, script))[4]).toBe('breaker-open');
     const actual = ourBreaker({ kind: 'count', size: 2, ratio: 0.25 });
-    expect(hows(throughPolicies([actual], script))[4]).toBe('reply');
+    expect(outcomesOf(runWithPolicies([actual], script))[4]).toBe('reply');
   });
 
   test('a probe that is lost keeps it half-open forever', async () => {
-    const lost: Scripted = { atMs: 100, error: null, takesMs: 1e9 };
+    const lost: ScriptedCall = { atMs: 100, error: null, takesMs: 1e9 };
     const script = [...calls([0, 'error']), lost, ...calls([5000, null], [50_000, null])];
-    const make = breakerOver(() => new ConsecutiveBreaker(1));
-    expect(hows(await theirs(make, script))).toEqual(['error', 'nothing', 'nothing', 'nothing']);
+    const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));
+    expect(outcomesOf(await runLibrary(createPolicy, script))).toEqual([
+      'error',
+      'nothing',
+      'nothing',
+      'nothing',
+    ]);
     const actual = circuitBreaker({
       window: { kind: 'consecutive', failures: 1 },
       open: constant(openMs),
       probe: constant(1000),
     });
-    expect(hows(throughPolicies([actual], script)).slice(2)).toEqual(['reply', 'reply']);
+    expect(outcomesOf(runWithPolicies([actual], script)).slice(2)).toEqual(['reply', 'reply']);
   });
 });

@@ -14,16 +14,16 @@ import {
 } from '../../../../src/patterns/resilience/index.ts';
 import {
   calls,
-  hows,
-  oneByOne,
-  overlapping,
-  type Scripted,
+  outcomesOf,
+  overlappingCalls,
+  runWithLibrary,
+  runWithPolicies,
+  type ScriptedCall,
   type ScriptResult,
-  scripts,
-  throughLibrary,
-  throughPolicies,
-  underFakeTime,
+  scriptCount,
+  sequentialCalls,
   type Work,
+  withFakeTimers,
 } from './scripted.ts';
 
 type Options = ConstructorParameters<typeof CircuitBreaker>[1];
@@ -33,15 +33,15 @@ const codes: Readonly<Record<string, string>> = {
   ESEMLOCKED: 'bulkhead-full',
   ETIMEDOUT: 'timeout',
 };
-const named = (error: Error & { readonly code?: string }): string =>
+const errorCodeOf = (error: Error & { readonly code?: string }): string =>
   codes[error.code ?? ''] ?? `${error}`;
 
 const openMs = 75;
-const never = { timeout: false, errorThresholdPercentage: 100 } as const;
+const neverOpens = { timeout: false, errorThresholdPercentage: 100 } as const;
 
 /** The outcomes of the calls, when the breaker first closed again, and its state changes. */
-const theirs = (options: Options, script: readonly Scripted[]) =>
-  underFakeTime(async () => {
+const runLibrary = (options: Options, script: readonly ScriptedCall[]) =>
+  withFakeTimers(async () => {
     const breaker = new CircuitBreaker((work: Work) => work(), {
       resetTimeout: openMs,
       rollingCountTimeout: 1e6,
@@ -57,34 +57,38 @@ const theirs = (options: Options, script: readonly Scripted[]) =>
       changes.push('closed');
       firstClosedMs = Math.min(firstClosedMs, Date.now());
     });
-    const text: ScriptResult = await throughLibrary((work) => breaker.fire(work), script, named);
+    const text: ScriptResult = await runWithLibrary(
+      (work) => breaker.fire(work),
+      script,
+      errorCodeOf,
+    );
     breaker.shutdown();
     return { ...text, changes, firstClosedMs };
   });
 
-async function alike<T>(
+async function expectSameBehaviour<T>(
   arbitrary: fc.Arbitrary<T>,
-  of: (input: T) => {
+  setupOf: (input: T) => {
     readonly options: Options;
     readonly ours: readonly Policy[];
-    readonly script: readonly Scripted[];
+    readonly script: readonly ScriptedCall[];
     readonly untilClosed?: true;
   },
   seed: number,
 ): Promise<void> {
   await fc.assert(
     fc.asyncProperty(arbitrary, async (input) => {
-      const { options, ours, script, untilClosed } = of(input);
-      const expected = await theirs(options, script);
+      const { options, ours, script, untilClosed } = setupOf(input);
+      const expected = await runLibrary(options, script);
       const compared = script.filter(
         ({ atMs }) => untilClosed !== true || atMs < expected.firstClosedMs,
       );
-      const observed = throughPolicies(ours, compared);
+      const observed = runWithPolicies(ours, compared);
       expect(observed.ends).toEqual(expected.ends.slice(0, compared.length));
       const started = expected.begun.filter((line) => Number(line.split(' ')[0]) < compared.length);
       expect([...observed.begun].sort()).toEqual([...started].sort());
     }),
-    { seed, numRuns: scripts },
+    { seed, numRuns: scriptCount },
   );
 }
 
@@ -99,9 +103,9 @@ const ourBreaker = (ratio: number, minimum: number): Policy =>
 
 describe('opossum and our policies agree', () => {
   test('with a breaker over a window of time, until a probe has closed it', () =>
-    alike(
+    expectSameBehaviour(
       fc.record({
-        script: oneByOne(25),
+        script: sequentialCalls(25),
         minimum: fc.integer({ min: 1, max: 6 }),
         percent: fc.constantFrom(25, 50, 75),
       }),
@@ -119,25 +123,25 @@ describe('opossum and our policies agree', () => {
     ));
 
   test('with a capacity, where there is no queue', () =>
-    alike(
-      fc.record({ script: overlapping(18), capacity: fc.integer({ min: 1, max: 4 }) }),
+    expectSameBehaviour(
+      fc.record({ script: overlappingCalls(18), capacity: fc.integer({ min: 1, max: 4 }) }),
       ({ script, capacity }) => ({
         script,
-        options: { ...never, capacity },
+        options: { ...neverOpens, capacity },
         ours: [bulkhead({ limit: capacity, queue: 0 })],
       }),
       2,
     ));
 
   test('with a timeout: the caller is released, and the work continues', () =>
-    alike(
+    expectSameBehaviour(
       fc.record({
-        script: overlapping(10),
+        script: overlappingCalls(10),
         afterMs: fc.integer({ min: 1, max: 10 }).map((n) => n * 100 + 50),
       }),
       ({ script, afterMs }) => ({
         script,
-        options: { ...never, timeout: afterMs },
+        options: { ...neverOpens, timeout: afterMs },
         ours: [timeout({ after: constant(afterMs) })],
       }),
       3,
@@ -149,25 +153,28 @@ describe('opossum differs from us:', () => {
     // The first call is admitted while the breaker is closed, and succeeds at 120 ms. It is half-open from 85 ms.
     const script = calls([0, null, 120], [9, 'error']);
     const options = { timeout: false, errorThresholdPercentage: 40 } as const;
-    const { changes } = await theirs(options, script);
+    const { changes } = await runLibrary(options, script);
     expect(changes).toEqual(['opened', 'half-opened', 'closed']);
-    const { marks } = throughPolicies([ourBreaker(0.4, 1)], script);
+    const { marks } = runWithPolicies([ourBreaker(0.4, 1)], script);
     expect(marks).toEqual(['opened', 'half-opened']);
   });
 
   test('by default its very first failure opens it', async () => {
     const script = calls([0, 'error'], [10, null]);
-    expect(hows(await theirs({ timeout: false }, script))).toEqual(['error', 'breaker-open']);
-    expect(hows(throughPolicies([circuitBreaker()], script))).toEqual(['error', 'reply']);
+    expect(outcomesOf(await runLibrary({ timeout: false }, script))).toEqual([
+      'error',
+      'breaker-open',
+    ]);
+    expect(outcomesOf(runWithPolicies([circuitBreaker()], script))).toEqual(['error', 'reply']);
   });
 
   test('a call that finds no capacity is a failure, and can open it', async () => {
     const script = calls([0, null, 100], [10, null], [20, null]);
     const options = { timeout: false, capacity: 1, errorThresholdPercentage: 40 } as const;
-    const text = await theirs(options, script);
-    expect(hows(text)).toEqual(['reply', 'bulkhead-full', 'breaker-open']);
+    const text = await runLibrary(options, script);
+    expect(outcomesOf(text)).toEqual(['reply', 'bulkhead-full', 'breaker-open']);
     const actual = [ourBreaker(0.4, 1), bulkhead({ limit: 1 })];
-    expect(hows(throughPolicies(actual, script))).toEqual([
+    expect(outcomesOf(runWithPolicies(actual, script))).toEqual([
       'reply',
       'bulkhead-full',
       'bulkhead-full',
@@ -179,21 +186,25 @@ describe('opossum differs from us:', () => {
     const script = calls([0, 'error'], ...rejected, [100, null], [110, 'error'], [120, null]);
     const options = { timeout: false, errorThresholdPercentage: 50 } as const;
     // opossum counts 2 failures in 11 calls, including rejected ones. Our breaker counts only calls since it closed.
-    expect(hows(await theirs(options, script)).slice(-3)).toEqual(['reply', 'error', 'reply']);
-    const actual = hows(throughPolicies([ourBreaker(0.5, 1)], script));
+    expect(outcomesOf(await runLibrary(options, script)).slice(-3)).toEqual([
+      'reply',
+      'error',
+      'reply',
+    ]);
+    const actual = outcomesOf(runWithPolicies([ourBreaker(0.5, 1)], script));
     expect(actual.slice(-3)).toEqual(['reply', 'error', 'breaker-open']);
   });
 
   test('a probe that is lost keeps it half-open forever, without a timeout', async () => {
-    const lost: Scripted = { atMs: 100, error: null, takesMs: 1e9 };
+    const lost: ScriptedCall = { atMs: 100, error: null, takesMs: 1e9 };
     const script = [...calls([0, 'error']), lost, ...calls([5000, null], [50_000, null])];
-    const text = await theirs({ timeout: false }, script);
-    expect(hows(text)).toEqual(['error', 'nothing', 'breaker-open', 'breaker-open']);
+    const text = await runLibrary({ timeout: false }, script);
+    expect(outcomesOf(text)).toEqual(['error', 'nothing', 'breaker-open', 'breaker-open']);
     const actual = circuitBreaker({
       window: { kind: 'consecutive', failures: 1 },
       open: constant(openMs),
       probe: constant(1000),
     });
-    expect(hows(throughPolicies([actual], script)).slice(2)).toEqual(['reply', 'reply']);
+    expect(outcomesOf(runWithPolicies([actual], script)).slice(2)).toEqual(['reply', 'reply']);
   });
 });

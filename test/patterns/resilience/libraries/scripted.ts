@@ -4,10 +4,10 @@ import { vi } from 'vitest';
 import { constant } from '../../../../src/index.ts';
 import type { Policy } from '../../../../src/patterns/resilience/index.ts';
 import { deepSized } from '../../../sizes.ts';
-import { called } from '../guarded-calls.ts';
+import { simulateCalls } from '../guarded-calls.ts';
 
 /** A call: its start time, its duration and its outcome. */
-export interface Scripted {
+export interface ScriptedCall {
   readonly atMs: number;
   readonly takesMs: number;
   /** Null for a success. `mistake` is an error that no policy here handles. */
@@ -27,82 +27,84 @@ export type Work = () => Promise<string>;
 /** An error of the work, or one with which a library rejects a call. */
 export class CallError extends Error {}
 
-const overMs = 100_000;
+const endMs = 100_000;
 
 /** The number of random scripts per policy; the deep tier uses more. */
-export const scripts = deepSized(600, 10);
+export const scriptCount = deepSized(600, 10);
 
 /**
- * Makes the calls through a library. `guard` receives the work of each call and decides whether to run it. `named` maps
+ * Makes the calls through a library. `guard` receives the work of each call and decides whether to run it. `errorCodeOf` maps
  * the library's own errors to our names.
  */
-export async function throughLibrary(
+export async function runWithLibrary(
   guard: (work: Work, index: number) => Promise<string>,
-  calls: readonly Scripted[],
-  named: (error: Error) => string,
+  calls: readonly ScriptedCall[],
+  errorCodeOf: (error: Error) => string,
 ): Promise<ScriptResult> {
   const started: string[] = [];
   const ends = calls.map(() => 'nothing');
   for (const [index, { atMs, takesMs, error }] of calls.entries())
-    later(atMs, () => {
+    schedule(atMs, () => {
       const work: Work = () => {
         started.push(`${index} ${Date.now()}`);
         return new Promise((resolve, reject) => {
-          later(takesMs, () => (error === null ? resolve('reply') : reject(new CallError(error))));
+          schedule(takesMs, () =>
+            error === null ? resolve('reply') : reject(new CallError(error)),
+          );
         });
       };
-      const end = (how: string): void => {
-        ends[index] = `${how} ${Date.now()}`;
+      const end = (outcome: string): void => {
+        ends[index] = `${outcome} ${Date.now()}`;
       };
       guard(work, index).then(end, (thrown: Error) =>
-        end(thrown instanceof CallError ? thrown.message : named(thrown)),
+        end(thrown instanceof CallError ? thrown.message : errorCodeOf(thrown)),
       );
     });
-  await vi.advanceTimersByTimeAsync(overMs);
+  await vi.advanceTimersByTimeAsync(endMs);
   return { begun: started, ends };
 }
 
 /** Schedules on the fake clock; nothing here waits in real time. */
-export function later(ms: number, act: () => void): void {
+export function schedule(ms: number, action: () => void): void {
   if (!vi.isFakeTimers()) throw new Error('invariant broken: scripts run under fake time');
   const { setTimeout: arm } = globalThis;
-  arm(act, ms);
+  arm(action, ms);
 }
 
-/** Runs `act` with fake timers and a fake clock, which only {@link throughLibrary} advances. */
-export async function underFakeTime<T>(act: () => Promise<T>): Promise<T> {
+/** Runs `action` with fake timers and a fake clock, which only {@link runWithLibrary} advances. */
+export async function withFakeTimers<T>(action: () => Promise<T>): Promise<T> {
   vi.useFakeTimers({ now: 0 });
   try {
-    return await act();
+    return await action();
   } finally {
     vi.useRealTimers();
   }
 }
 
 /** Makes the calls through our policies, and also returns their marks. */
-export function throughPolicies(
+export function runWithPolicies(
   policies: readonly Policy[],
-  calls: readonly Scripted[],
+  calls: readonly ScriptedCall[],
 ): ScriptResult & { readonly marks: readonly string[] } {
-  const { arrivals, ends, marks } = called(
+  const { arrivals, ends, marks } = simulateCalls(
     policies,
     {
       concurrency: 1000,
-      time: (input) => constant((input as Scripted).takesMs),
-      refuses: (input) => (input as Scripted).error ?? undefined,
+      time: (input) => constant((input as ScriptedCall).takesMs),
+      refuses: (input) => (input as ScriptedCall).error ?? undefined,
     },
     calls.map((call, index) => [String(index), call.atMs, call] as const),
-    { horizonMs: overMs },
+    { horizonMs: endMs },
   );
-  const of = new Map(
+  const outcomes = new Map(
     ends.map((line) => {
-      const [index = '', ...how] = line.split(' ');
-      return [index, how.join(' ')];
+      const [index = '', ...outcome] = line.split(' ');
+      return [index, outcome.join(' ')];
     }),
   );
   return {
     begun: arrivals,
-    ends: calls.map((_, index) => of.get(String(index)) ?? 'nothing'),
+    ends: calls.map((_, index) => outcomes.get(String(index)) ?? 'nothing'),
     marks: marks.map((line) => line.split(' ')[0] ?? ''),
   };
 }
@@ -113,9 +115,9 @@ const error = fc.constantFrom('error' as const, null);
  * Sequential calls. Start times are multiples of 10 ms and durations end in 3, while policy delays end in 5, so that no
  * timer coincides with the start or end of a call.
  */
-export function oneByOne(atMost: number): fc.Arbitrary<readonly Scripted[]> {
+export function sequentialCalls(maxCalls: number): fc.Arbitrary<readonly ScriptedCall[]> {
   const one = fc.record({ gap: fc.integer({ min: 1, max: 8 }), takes: fc.nat(5), error });
-  return fc.array(one, { minLength: 1, maxLength: atMost }).map((input) => {
+  return fc.array(one, { minLength: 1, maxLength: maxCalls }).map((input) => {
     let atMs = 0;
     return input.map(({ gap, takes, error }) => {
       const takesMs = takes * 10 + 3;
@@ -130,10 +132,10 @@ export function oneByOne(atMost: number): fc.Arbitrary<readonly Scripted[]> {
  * Overlapping calls. They start at multiples of 100 ms and last 1 ms more than a multiple, so that calls that start
  * when another ends do not coincide with new arrivals.
  */
-export function overlapping(atMost: number): fc.Arbitrary<readonly Scripted[]> {
+export function overlappingCalls(maxCalls: number): fc.Arbitrary<readonly ScriptedCall[]> {
   const one = fc.record({ at: fc.nat(20), takes: fc.integer({ min: 1, max: 9 }), error });
   return fc
-    .uniqueArray(one, { minLength: 1, maxLength: atMost, selector: ({ at }) => at })
+    .uniqueArray(one, { minLength: 1, maxLength: maxCalls, selector: ({ at }) => at })
     .map((input) =>
       input
         .map(({ at, takes, error }) => ({ atMs: at * 100, takesMs: takes * 100 + 1, error }))
@@ -143,12 +145,12 @@ export function overlapping(atMost: number): fc.Arbitrary<readonly Scripted[]> {
 
 /** Calls at these times. The default duration is 1 ms. */
 export function calls(
-  ...input: readonly (readonly [atMs: number, error: Scripted['error'], takesMs?: number])[]
-): readonly Scripted[] {
+  ...input: readonly (readonly [atMs: number, error: ScriptedCall['error'], takesMs?: number])[]
+): readonly ScriptedCall[] {
   return input.map(([atMs, error, takesMs = 1]) => ({ atMs, error, takesMs }));
 }
 
 /** How each call ended, without the time. */
-export function hows({ ends }: ScriptResult): readonly string[] {
+export function outcomesOf({ ends }: ScriptResult): readonly string[] {
   return ends.map((end) => end.split(' ')[0] ?? '');
 }

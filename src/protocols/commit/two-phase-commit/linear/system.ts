@@ -58,19 +58,19 @@ export const linearCommit = defineSystem({
       const others = chain.filter((_, index) => index !== place);
       return { previous, next, asks: cooperative ? others : [...next, ...previous] };
     };
-    const siteAt = (place: number) => {
-      const input = inputOf(place);
+    const siteAt = (index: number) => {
+      const input = inputOf(index);
       return defineProcess({
         machine: site,
         input,
         // Timeouts grow with the distance that a vote or a decision has to travel.
         delays: {
-          patience: constant(200 + 50 * place),
-          doubt: constant(150 + 60 * (participants - place)),
+          patience: constant(200 + 50 * index),
+          doubt: constant(150 + 60 * (participants - index)),
         },
         suspects: { patience: input.previous },
-        choices: voteChoices({ participants, votes }, place),
-        ...(place === 0 ? { operations: [{ type: 'BEGIN' as const }] } : {}),
+        choices: voteChoices({ participants, votes }, index),
+        ...(index === 0 ? { operations: [{ type: 'BEGIN' as const }] } : {}),
         recover: (records: readonly SiteRecord[]) => {
           const last: SiteInput['recovered'] = records.at(-1)?.record ?? 'none';
           return { ...input, recovered: last };

@@ -73,10 +73,10 @@ export function executeAccess(
 /** The oldest request that can be granted without overtaking an older conflicting request on its row. */
 export function nextToGrant(table: LockTable): Request | undefined {
   return table.queue.find(
-    (request, place) =>
+    (request, index) =>
       isFree(table, request) &&
       !table.queue
-        .slice(0, place)
+        .slice(0, index)
         .some(({ row, mode }) => row === request.row && isConflict(mode, request.mode)),
   );
 }

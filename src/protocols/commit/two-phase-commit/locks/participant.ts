@@ -82,9 +82,9 @@ export const participant = setup({
       const granted = [...context.granted];
       for (let next = nextToGrant(table); next !== undefined; next = nextToGrant(table)) {
         const request = next;
-        const done = executeAccess(table, request);
-        granted.push({ request, value: done.value });
-        table = { ...done.table, queue: table.queue.filter((one) => one !== request) };
+        const executed = executeAccess(table, request);
+        granted.push({ request, value: executed.value });
+        table = { ...executed.table, queue: table.queue.filter((one) => one !== request) };
       }
       return { open: table.open, queue: table.queue, granted };
     }),
@@ -161,9 +161,9 @@ export const participant = setup({
       }
     }),
     abortForsaken: enqueueActions(({ context, enqueue }) => {
-      const forsaken = transactionsWhere(context, isAbandoned);
-      enqueue.assign(({ context: table }) => releaseAll(table, forsaken));
-      for (const transaction of forsaken) {
+      const abandoned = transactionsWhere(context, isAbandoned);
+      enqueue.assign(({ context: table }) => releaseAll(table, abandoned));
+      for (const transaction of abandoned) {
         const { coordinator = '' } = context.open[transaction] ?? {};
         enqueue.emit(mark('ended', { transaction, decision: 'abort' }));
         enqueue.emit(send(coordinator, { type: 'REFUSED' as const, transaction }));

@@ -56,8 +56,8 @@ function withAccess(
   process: Address,
   { transaction, row, mode }: RowAccess & { readonly row: string },
 ): Observed {
-  const place = `${process} ${row}`;
-  const before = observed.accesses[place] ?? [];
+  const rowKey = `${process} ${row}`;
+  const before = observed.accesses[rowKey] ?? [];
   const ended = observed.ended[process] ?? [];
   const isDirty = before.some(
     (one) =>
@@ -65,8 +65,9 @@ function withAccess(
   );
   return {
     ...observed,
-    accesses: { ...observed.accesses, [place]: [...before, { transaction, mode }] },
-    dirty: isDirty && !observed.dirty.includes(place) ? [...observed.dirty, place] : observed.dirty,
+    accesses: { ...observed.accesses, [rowKey]: [...before, { transaction, mode }] },
+    dirty:
+      isDirty && !observed.dirty.includes(rowKey) ? [...observed.dirty, rowKey] : observed.dirty,
   };
 }
 
@@ -76,10 +77,12 @@ function afterRestart(
   process: Address,
   { open }: { readonly open: readonly string[] },
 ): Observed {
-  const here = Object.entries(observed.accesses).flatMap(([place, list]) =>
-    place.startsWith(`${process} `) ? list.map(({ transaction }) => transaction) : [],
+  const localTransactions = Object.entries(observed.accesses).flatMap(([rowKey, list]) =>
+    rowKey.startsWith(`${process} `) ? list.map(({ transaction }) => transaction) : [],
   );
-  const ended = [...new Set(here)].filter((transaction) => !open.includes(transaction)).sort();
+  const ended = [...new Set(localTransactions)]
+    .filter((transaction) => !open.includes(transaction))
+    .sort();
   return { ...observed, ended: { ...observed.ended, [process]: ended } };
 }
 
@@ -139,11 +142,11 @@ export const lockExclusion = invariant<LocksView>(
   (view) =>
     lockTables(view).every(({ table }) => {
       const held = Object.values(table.open).map(({ locks }) => locks);
-      return held.every((one, place) =>
-        held.slice(place + 1).every((other) =>
+      return held.every((one, rowKey) =>
+        held.slice(rowKey + 1).every((other) =>
           Object.entries(one).every(([row, mode]) => {
-            const against = other[row];
-            return against === undefined || !isConflict(mode, against);
+            const otherMode = other[row];
+            return otherMode === undefined || !isConflict(mode, otherMode);
           }),
         ),
       );
@@ -166,7 +169,7 @@ export const locksReleased = invariant<LocksView>(
 );
 
 /** Whether all nodes are up and no transaction or lock request is in progress. */
-const isQuiet = (view: LocksView): boolean =>
+const isIdle = (view: LocksView): boolean =>
   view.all.every(({ up }) => up) &&
   coordinators(view).every((process) => process.in('idle')) &&
   lockTables(view).every(
@@ -177,7 +180,7 @@ export const balanceConserved = invariant<LocksView>(
   'money',
   (view) => {
     if (Object.values(view.observed.sums).some((sum) => sum !== 0)) return false;
-    if (!isQuiet(view)) return true;
+    if (!isIdle(view)) return true;
     const values = lockTables(view).flatMap(({ table }) => Object.values(table.rows));
     return values.reduce((sum, value) => sum + value, 0) === 0;
   },
@@ -192,7 +195,7 @@ export const nonTriviality = reachable<LocksView>('a transaction commits', someC
   description: 'Aborting every transaction would satisfy all other properties.',
 });
 
-export const termination = alwaysPossible<LocksView>('AC5 termination', isQuiet, {
+export const termination = alwaysPossible<LocksView>('AC5 termination', isIdle, {
   description: 'Once all faults are repaired, all transactions can finish and release their locks.',
 });
 
@@ -220,9 +223,9 @@ export function blocked(view: LocksView): string | undefined {
     for (const [transaction, { coordinator, prepared }] of Object.entries(table.open)) {
       if (!prepared || reaches(view, address, coordinator)) return undefined;
       const rows = Object.keys(table.open[transaction]?.locks ?? {}).join(', ');
-      const why = view.isUp(coordinator) ? 'cut off' : 'down';
+      const reason = view.isUp(coordinator) ? 'cut off' : 'down';
       held.push(
-        `${address} holds ${rows} for ${transaction} in doubt and ${coordinator} is ${why}`,
+        `${address} holds ${rows} for ${transaction} in doubt and ${coordinator} is ${reason}`,
       );
     }
   return held.length === 0 ? undefined : held.join('; ');
@@ -236,12 +239,12 @@ function precedenceGraph({
   const before = new Map<string, Set<string>>();
   for (const list of Object.values(accesses)) {
     const committed = list.filter(({ transaction }) => decided[transaction] === 'commit');
-    committed.forEach((first, place) => {
-      for (const second of committed.slice(place + 1)) {
+    committed.forEach((first, rowKey) => {
+      for (const second of committed.slice(rowKey + 1)) {
         if (first.transaction === second.transaction || !isConflict(first.mode, second.mode))
           continue;
-        const later = before.get(first.transaction) ?? new Set();
-        before.set(first.transaction, later.add(second.transaction));
+        const successors = before.get(first.transaction) ?? new Set();
+        before.set(first.transaction, successors.add(second.transaction));
       }
     });
   }
@@ -252,11 +255,11 @@ function precedenceGraph({
 const isNotSerializable = memoize((observed: Observed) => hasCycle(precedenceGraph(observed)));
 
 function hasCycle(before: ReadonlyMap<string, ReadonlySet<string>>): boolean {
-  const done = new Set<string>();
+  const visited = new Set<string>();
   const visit = (one: string, path: readonly string[]): boolean => {
     if (path.includes(one)) return true;
-    if (done.has(one)) return false;
-    done.add(one);
+    if (visited.has(one)) return false;
+    visited.add(one);
     return [...(before.get(one) ?? [])].some((next) => visit(next, [...path, one]));
   };
   return [...before.keys()].some((one) => visit(one, []));

@@ -23,23 +23,23 @@ import { type SiteInput, site } from './site.ts';
 
 /** Builds a complete tree in which each site has `fanOut` children, filled level by level. Site 0 is the root. */
 function treeOf(sites: number, fanOut: number) {
-  const parentOf = (place: number): number => Math.floor((place - 1) / fanOut);
+  const parentOf = (index: number): number => Math.floor((index - 1) / fanOut);
   const childrenOf = (place: number): readonly number[] =>
     Array.from({ length: fanOut }, (_, index) => fanOut * place + index + 1).filter(
       (child) => child < sites,
     );
-  const depthOf = (place: number): number => (place === 0 ? 0 : 1 + depthOf(parentOf(place)));
-  const heightOf = (place: number): number =>
-    Math.max(0, ...childrenOf(place).map((child) => 1 + heightOf(child)));
+  const depthOf = (index: number): number => (index === 0 ? 0 : 1 + depthOf(parentOf(index)));
+  const heightOf = (index: number): number =>
+    Math.max(0, ...childrenOf(index).map((child) => 1 + heightOf(child)));
   return { parentOf, childrenOf, depthOf, heightOf };
 }
 
 /** Recovers the state from the log. A decision with an `end` record has been acknowledged by all children. */
 function recoverSite(records: readonly SiteRecord[]): NonNullable<SiteInput['recovered']> {
-  const isOver = records.some(({ record }) => record === 'end');
+  const hasEnded = records.some(({ record }) => record === 'end');
   for (const one of records)
     if (one.record === 'commit' || one.record === 'abort')
-      return { found: one.record, notify: isOver ? [] : one.notify };
+      return { found: one.record, notify: hasEnded ? [] : one.notify };
   const isPrepared = records.some(({ record }) => record === 'prepared');
   return { found: isPrepared ? 'prepared' : 'none', notify: [] };
 }
@@ -75,7 +75,7 @@ export const treeCommit = defineSystem({
     const sites = ['coordinator', ...names];
     const { parentOf, childrenOf, depthOf, heightOf } = treeOf(sites.length, fanOut);
     const height = heightOf(0);
-    const at = (places: readonly number[]) => places.map((place) => sites[place] as string);
+    const at = (indexes: readonly number[]) => indexes.map((index) => sites[index] as string);
     const siteAt = (place: number) => {
       const parent = place === 0 ? [] : at([parentOf(place)]);
       const others = sites.filter((_, index) => index !== place);

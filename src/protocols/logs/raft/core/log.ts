@@ -83,9 +83,9 @@ export function compactLog(log: Log, snapshot: Snapshot): Log {
 }
 
 /** Compares last terms first, then last indexes (5.4.1). */
-export function isAtLeastAsUpToDate(candidate: Position, own: Position): boolean {
-  if (candidate.term !== own.term) return candidate.term > own.term;
-  return candidate.index >= own.index;
+export function isAtLeastAsUpToDate(candidate: Position, local: Position): boolean {
+  if (candidate.term !== local.term) return candidate.term > local.term;
+  return candidate.index >= local.index;
 }
 
 /** The index of the first new entry that conflicts with the log: same index, different term. */
@@ -99,9 +99,9 @@ export function firstConflict(
     const { term } = entries[offset] as Entry;
     const index = after + 1 + offset;
     if (index <= covered) continue;
-    const own = termAt(log, index);
-    if (own === undefined) return undefined;
-    if (own !== term) return index;
+    const localTerm = termAt(log, index);
+    if (localTerm === undefined) return undefined;
+    if (localTerm !== term) return index;
   }
   return undefined;
 }
@@ -130,10 +130,10 @@ export function conflictAt(log: Log, prevLogIndex: number): Conflict {
 /** The new nextIndex: after the leader's last entry of the conflicting term, or else the index in the hint. */
 export function nextIndexAfterConflict(log: Log, { index, term }: Conflict): number {
   if (term > 0)
-    for (let own = lastIndex(log); own > 0; own--) {
-      const ownTerm = termAt(log, own);
-      if (ownTerm === term) return own + 1;
-      if (ownTerm === undefined || ownTerm < term) break;
+    for (let localIndex = lastIndex(log); localIndex > 0; localIndex--) {
+      const localTerm = termAt(log, localIndex);
+      if (localTerm === term) return localIndex + 1;
+      if (localTerm === undefined || localTerm < term) break;
     }
   return Math.max(1, index);
 }

@@ -152,10 +152,12 @@ function mapPeers(
   previous?: Indexes,
 ): Indexes {
   const all = peers(context);
-  const known = previous === undefined ? undefined : Object.keys(previous);
+  const previousPeers = previous === undefined ? undefined : Object.keys(previous);
   const isUnchanged =
-    known?.length === all.length &&
-    all.every((peer, position) => peer === known[position] && previous?.[peer] === indexOf(peer));
+    previousPeers?.length === all.length &&
+    all.every(
+      (peer, position) => peer === previousPeers[position] && previous?.[peer] === indexOf(peer),
+    );
   if (isUnchanged) return previous as Indexes;
   const indexes: Record<Address, number> = {};
   for (const peer of all) indexes[peer] = indexOf(peer);

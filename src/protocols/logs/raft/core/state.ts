@@ -9,7 +9,7 @@ import { setup } from 'xstate';
 import type { PlainData } from '../../../../model/data/plain-data.ts';
 import type { Address, Effect, Received } from '../../../../model/machine/effects.ts';
 import { isQuorum, membersOf, newestConfiguration } from '../membership/configuration.ts';
-import type { Command, Message, Order, Read, ServerRecord } from '../messages.ts';
+import type { AdminRequest, Command, Message, Read, ServerRecord } from '../messages.ts';
 import type { PersistentState } from './persistence.ts';
 
 export interface CatchUpProgress {
@@ -135,7 +135,7 @@ export type ServerEvent =
   | { readonly type: 'CATCH_UP_TIMEOUT' }
   | { readonly type: 'TRANSFER_TIMEOUT' }
   | { readonly type: 'PROPOSE'; readonly command: PlainData }
-  | { readonly type: 'ADMINISTER'; readonly order: Order };
+  | { readonly type: 'ADMINISTER'; readonly order: AdminRequest };
 
 export const serverSetup = setup({
   types: {

@@ -1,5 +1,5 @@
 /**
- * Admin requests to a leader (the type `Order`): add or remove a server, replace all voters, or transfer leadership.
+ * Admin requests to a leader (the type `AdminRequest`): add or remove a server, replace all voters, or transfer leadership.
  * They are idempotent: a request that is already satisfied gets `done` immediately. One that cannot start yet gets no
  * response, and the client retries.
  */
@@ -13,40 +13,42 @@ import {
   type ServerEvent,
   serverSetup,
 } from '../core/state.ts';
-import type { Order } from '../messages.ts';
+import type { AdminRequest } from '../messages.ts';
 import { isJoint, isVoter } from './configuration.ts';
 
 /**
  * Guards for admin requests. A request results in `done`, in `refused` if it is invalid, or in `given up` if it is
  * aborted.
  */
-export const orderGuards = {
-  isChangeOrder: ({ event }: RuleArgs) => orderOf(event)?.kind !== 'transfer',
+export const adminGuards = {
+  isChangeOrder: ({ event }: RuleArgs) => adminRequestOf(event)?.kind !== 'transfer',
   /** The requested configuration is already committed, or the transfer target is already the leader. */
   isDone: ({ context, event }: RuleArgs) => {
-    const order = orderOf(event);
+    const order = adminRequestOf(event);
     if (order?.kind === 'transfer') return order.to === context.self;
     const { voters, index } = configurationOf(context);
-    const ordered = orderedVoters(context, order);
-    return index <= context.commit && !isJoint(voters) && isSameSet(ordered, voters[0] ?? []);
+    const requested = requestedVoters(context, order);
+    return index <= context.commit && !isJoint(voters) && isSameSet(requested, voters[0] ?? []);
   },
   /** The request is invalid: it would leave no voter, or the transfer target is not a voter. */
   isSenseless: ({ context, event }: RuleArgs) => {
-    const order = orderOf(event);
+    const order = adminRequestOf(event);
     return order?.kind === 'transfer'
       ? !isVoter(configurationOf(context).voters, order.to)
-      : orderedVoters(context, order).length === 0;
+      : requestedVoters(context, order).length === 0;
   },
 };
 
-export const orderActions = {
-  markOrdered: serverSetup.emit(({ event }) => mark('ordered', { order: { ...orderOf(event) } })),
+export const adminActions = {
+  markOrdered: serverSetup.emit(({ event }) =>
+    mark('ordered', { order: { ...adminRequestOf(event) } }),
+  ),
   answerDone: serverSetup.emit(({ event }) => adminResponse(requesterOf(event), 'done')),
   refuseOrder: serverSetup.emit(({ event }) => adminResponse(requesterOf(event), 'refused')),
 };
 
 /** The requests that a leader can respond to immediately. */
-export const orderTransitions = [
+export const adminTransitions = [
   { guard: 'isDone', actions: 'answerDone' },
   { guard: 'isSenseless', actions: 'refuseOrder' },
 ] as const;
@@ -64,14 +66,14 @@ export function requesterOf(event: ServerEvent): Requester {
     : { client: null, serial: 0 };
 }
 
-export function orderOf(event: ServerEvent): Order | undefined {
+export function adminRequestOf(event: ServerEvent): AdminRequest | undefined {
   return event.type === 'Order' || event.type === 'ADMINISTER' ? event.order : undefined;
 }
 
 /** The voters after the request has been applied. */
-export function orderedVoters(
+export function requestedVoters(
   context: ServerContext,
-  order: Order | undefined,
+  order: AdminRequest | undefined,
 ): readonly Address[] {
   const now = configurationOf(context).voters.at(-1) ?? [];
   switch (order?.kind) {

@@ -39,8 +39,8 @@ function findNewest(log: Log): Configuration | undefined {
   const first = log[0] as object;
   const last = lastSearches.get(first);
   let isUnchanged = last !== undefined && commonPrefixLength(last.log, log) === last.log.length;
-  for (let place = last?.log.length ?? 0; isUnchanged && place < log.length; place++)
-    isUnchanged = log[place]?.type !== 'configuration';
+  for (let index = last?.log.length ?? 0; isUnchanged && index < log.length; index++)
+    isUnchanged = log[index]?.type !== 'configuration';
   const newest = isUnchanged ? last?.newest : configurationUpTo(log, Number.POSITIVE_INFINITY);
   lastSearches.set(first, { log, newest });
   return newest;
@@ -72,9 +72,9 @@ function initialConfiguration(servers: readonly Address[]): Configuration {
 function configurationUpTo(log: Log, maxIndex: number): Configuration | undefined {
   const snapshot = snapshotOf(log);
   const offset = snapshot === undefined ? 1 : snapshotIndex(log);
-  for (let place = Math.min(log.length - 1, maxIndex - offset); place >= 0; place--) {
-    const entry = log[place];
-    if (entry?.type === 'configuration') return { voters: entry.voters, index: place + offset };
+  for (let index = Math.min(log.length - 1, maxIndex - offset); index >= 0; index--) {
+    const entry = log[index];
+    if (entry?.type === 'configuration') return { voters: entry.voters, index: index + offset };
   }
   return snapshot?.voters && { voters: snapshot.voters, index: snapshot.index };
 }

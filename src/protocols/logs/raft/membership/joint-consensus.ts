@@ -23,7 +23,7 @@ export const jointActions = {
   appendNew: serverSetup.assign(({ context }) => {
     const { voters, index } = configurationOf(context);
     const entry = entryAt(context.log, index);
-    const asker = entry?.type === 'configuration' ? entry : { client: null, serial: 0 };
-    return { log: withConfiguration(context, voters.slice(-1), asker) };
+    const requester = entry?.type === 'configuration' ? entry : { client: null, serial: 0 };
+    return { log: withConfiguration(context, voters.slice(-1), requester) };
   }),
 };

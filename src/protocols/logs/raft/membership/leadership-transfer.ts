@@ -7,10 +7,10 @@ import { mark, send } from '../../../../model/machine/effects.ts';
 import { lastIndex, lastPosition } from '../core/log.ts';
 import { peers, type RuleArgs, type ServerEvent, serverSetup } from '../core/state.ts';
 import { restartTimer } from '../core/timers.ts';
-import { adminResponse, orderOf, requesterOf } from './admin-requests.ts';
+import { adminRequestOf, adminResponse, requesterOf } from './admin-requests.ts';
 
 export const transferGuards = {
-  isTransferOrder: ({ event }: RuleArgs) => orderOf(event)?.kind === 'transfer',
+  isTransferOrder: ({ event }: RuleArgs) => adminRequestOf(event)?.kind === 'transfer',
   /** Client requests are ignored during a transfer, or the target might never catch up. */
   isTransferring: ({ context }: RuleArgs) => context.transfer !== null,
   mayBeginTransfer: ({ context }: RuleArgs) => context.transfer === null && context.change === null,
@@ -26,7 +26,7 @@ export const transferGuards = {
 
 export const transferActions = {
   beginTransfer: serverSetup.assign(({ event }) => {
-    const order = orderOf(event);
+    const order = adminRequestOf(event);
     return order?.kind === 'transfer'
       ? { transfer: { to: order.to, isSent: false, ...requesterOf(event) } }
       : {};

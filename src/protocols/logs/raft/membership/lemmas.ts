@@ -4,7 +4,7 @@ import { clientGetsResponse, consumedBy, lemma, stepLemma } from '../../../lemma
 import { termAt } from '../core/log.ts';
 import { configurationOf } from '../core/state.ts';
 import { changedServers, logLemmas } from '../lemmas.ts';
-import type { Order, Voters } from '../messages.ts';
+import type { AdminRequest, Voters } from '../messages.ts';
 import { liveServers, type RaftView } from '../observer.ts';
 import { leadersOf } from '../properties.ts';
 import { configurationBefore, isJoint, isVoter } from './configuration.ts';
@@ -73,7 +73,7 @@ const changeIsNotAbandoned = stepLemma<RaftView>(
 );
 
 /** Whether this result is a correct response to the admin request, given these voters. */
-function justifies(voters: readonly Address[], order: Order, result: unknown): boolean {
+function justifies(voters: readonly Address[], order: AdminRequest, result: unknown): boolean {
   switch (order.kind) {
     case 'add':
       return result === 'done' && voters.includes(order.server);
@@ -96,7 +96,7 @@ const responsesAreTrue = clientGetsResponse<RaftView>(
   'Unless a node crashes, the responses `done` and `refused` to an admin request were true at some time.',
   (response, _administrator, request, view) => {
     const { result } = (response ?? {}) as { readonly result?: unknown };
-    const { order } = request as { readonly order?: Order };
+    const { order } = request as { readonly order?: AdminRequest };
     if (order === undefined || (result !== 'done' && result !== 'refused')) return true;
     const { entries, leaders } = view.observed;
     if (order.kind === 'transfer' && result === 'done')

@@ -8,7 +8,7 @@ import type { Voters } from '../messages.ts';
 import { type LiveServer, liveServers, type RaftView, serversOf } from '../observer.ts';
 import {
   durableLog,
-  hasCommittedOwn,
+  hasCommittedInTerm,
   hasTermLeft,
   leadersOf,
   missingIndexes,
@@ -40,7 +40,7 @@ export function appliedConfiguration(view: RaftView): Configuration {
 }
 
 /** The configurations that may need a majority: the latest applied one, and later ones on any disk. */
-function configurationsInForce(view: RaftView): readonly Voters[] {
+function activeConfigurations(view: RaftView): readonly Voters[] {
   const applied = appliedConfiguration(view);
   const first = firstMembers(view);
   const newer = serversOf(view)
@@ -52,8 +52,8 @@ function configurationsInForce(view: RaftView): readonly Voters[] {
 
 /** Live, mutually connected servers that form a quorum of every configuration that may be in force. */
 export function quorumOfAll(view: RaftView): readonly Address[] | undefined {
-  const inForce = configurationsInForce(view);
-  return findQuorum(view, (servers) => inForce.every((voters) => isQuorum(voters, servers)));
+  const active = activeConfigurations(view);
+  return findQuorum(view, (servers) => active.every((voters) => isQuorum(voters, servers)));
 }
 
 export const durabilityOverConfigurations = invariant<RaftView>(
@@ -67,10 +67,10 @@ export const durabilityOverConfigurations = invariant<RaftView>(
     }));
     return disks.every(({ missing }) =>
       missing.every((index) => {
-        const without = disks.filter((disk) => disk.missing.includes(index));
+        const lacking = disks.filter((disk) => disk.missing.includes(index));
         return !isQuorum(
           voters,
-          without.map(({ address }) => address),
+          lacking.map(({ address }) => address),
         );
       }),
     );
@@ -84,7 +84,7 @@ export const durabilityOverConfigurations = invariant<RaftView>(
 
 export const progressOverConfigurations = alwaysPossible<RaftView>(
   'progress',
-  (view) => leadersOf(view).some(hasCommittedOwn) || hasAppliedOfLastTerm(view),
+  (view) => leadersOf(view).some(hasCommittedInTerm) || hasAppliedOfLastTerm(view),
   {
     description:
       'A live, connected quorum of all active configurations can always elect a leader that commits an entry.',
@@ -103,7 +103,7 @@ function hasAppliedOfLastTerm(view: RaftView): boolean {
 }
 
 /** Whether this leader still has an admin request in progress. A removed leader finishes by stepping down. */
-function hasOrder({ address, context }: LiveServer): boolean {
+function hasAdminRequest({ address, context }: LiveServer): boolean {
   const { change, transfer, log, servers } = context;
   const { voters } = newestConfiguration(log, servers);
   return change !== null || transfer !== null || isJoint(voters) || !isVoter(voters, address);
@@ -111,7 +111,7 @@ function hasOrder({ address, context }: LiveServer): boolean {
 
 export const adminRequestsComplete = alwaysPossible<RaftView>(
   'orders end',
-  (view) => !leadersOf(view).some(hasOrder),
+  (view) => !leadersOf(view).some(hasAdminRequest),
   {
     description:
       'While such a quorum is up, every membership change and joint configuration can complete, and a removed ' +

@@ -9,9 +9,11 @@ const fixedDelays = {
   think: constant(400),
   horizonMs: 6000,
 } as const;
-const inTurn = { standing: 's1 s2 s3 s4 s5 s2 s3 s4 s5' } as const;
+const rotatingCandidates = { standing: 's1 s2 s3 s4 s5 s2 s3 s4 s5' } as const;
 /** A candidate schedule in which s3 can be a candidate in every term after the first. */
-const removedStands = { standing: 's1 s3,s2 s3,s1 s3,s2 s3,s1 s3,s2 s3,s1 s3,s2' } as const;
+const removedServerCampaigns = {
+  standing: 's1 s3,s2 s3,s1 s3,s2 s3,s1 s3,s2 s3,s1 s3,s2',
+} as const;
 /** Disables PreVote and CheckQuorum. */
 const withoutSafeguards = { preVote: false, checkQuorum: false } as const;
 
@@ -23,40 +25,40 @@ export const membershipScenarios = {
   },
   'server-added': {
     description: 'A new server catches up as a non-voting member, and then becomes a voter.',
-    parameters: { ...inTurn, orders: '+s4', commands: 3 },
+    parameters: { ...rotatingCandidates, orders: '+s4', commands: 3 },
     ...fixedDelays,
   },
   'leader-removed': {
     description:
       'The leader replicates the entry that removes it, without counting itself, and steps down.',
-    parameters: { ...inTurn, orders: '-s1' },
+    parameters: { ...rotatingCandidates, orders: '-s1' },
     ...fixedDelays,
   },
   'three-to-five': {
     description: 'Two servers are added one after the other, then two removed.',
-    parameters: { ...inTurn, orders: '+s4 +s5 -s3 -s2', commands: 4 },
+    parameters: { ...rotatingCandidates, orders: '+s4 +s5 -s3 -s2', commands: 4 },
     ...fixedDelays,
   },
   'newcomer-unreachable': {
     description: 'A new server does not respond: the change is aborted, and no client is delayed.',
-    parameters: { ...inTurn, orders: '+s4', commands: 3 },
+    parameters: { ...rotatingCandidates, orders: '+s4', commands: 3 },
     ...fixedDelays,
     faults: [{ fault: 'crash', node: 's4', atMs: 10 }],
   },
   'newcomer-by-snapshot': {
     description: 'A new server receives a snapshot that includes the configuration.',
-    parameters: { ...inTurn, orders: '-s3 +s4 +s5', commands: 4, snapshotEvery: 2 },
+    parameters: { ...rotatingCandidates, orders: '-s3 +s4 +s5', commands: 4, snapshotEvery: 2 },
     ...fixedDelays,
   },
   'removed-server-disrupts': {
     description:
       'Without PreVote and CheckQuorum, a server that does not know of its removal keeps deposing leaders.',
-    parameters: { ...withoutSafeguards, ...removedStands, orders: '-s3', commands: 3 },
+    parameters: { ...withoutSafeguards, ...removedServerCampaigns, orders: '-s3', commands: 3 },
     ...fixedDelays,
   },
   'removed-server-ignored': {
     description: 'With PreVote and CheckQuorum, the removed server cannot disrupt the cluster.',
-    parameters: { ...removedStands, orders: '-s3', commands: 3 },
+    parameters: { ...removedServerCampaigns, orders: '-s3', commands: 3 },
     ...fixedDelays,
   },
   'joint-consensus': {
@@ -68,7 +70,7 @@ export const membershipScenarios = {
   'leader-crash-while-joint': {
     description:
       'The leader crashes when all servers have the joint configuration: the next leader completes the change.',
-    parameters: { ...inTurn, orders: '=s2,s3,s4' },
+    parameters: { ...rotatingCandidates, orders: '=s2,s3,s4' },
     ...fixedDelays,
     faults: [{ fault: 'crash', node: 's1', atMs: 640 }],
   },
@@ -96,20 +98,20 @@ export const membershipScenarios = {
   },
   'leadership-transfer': {
     description: 'The leader brings s2 up to date and makes it start an election immediately.',
-    parameters: { ...inTurn, orders: '>s2' },
+    parameters: { ...rotatingCandidates, orders: '>s2' },
     ...fixedDelays,
   },
   'transfer-given-up': {
     description:
       'The target of a transfer is partitioned away: the leader resumes after an election timeout.',
-    parameters: { ...inTurn, orders: '>s2', commands: 3 },
+    parameters: { ...rotatingCandidates, orders: '>s2', commands: 3 },
     ...fixedDelays,
     faults: [{ fault: 'partition', groups: [['s2']], atMs: 350, forMs: 1000 }],
   },
   'no-quorum': {
     description:
       'Two of three members crash: nothing is committed, although two non-members are up.',
-    parameters: { ...inTurn, orders: '+s4' },
+    parameters: { ...rotatingCandidates, orders: '+s4' },
     ...fixedDelays,
     faults: [
       { fault: 'crash', node: 's2', atMs: 350 },
@@ -125,7 +127,7 @@ export const membershipScenarios = {
   'storage-loss': {
     description:
       'Two of three members lose their disks, including acknowledged entries, which is outside the fault model.',
-    parameters: { ...inTurn, orders: '+s4' },
+    parameters: { ...rotatingCandidates, orders: '+s4' },
     ...fixedDelays,
     faults: [
       { fault: 'crash', node: 's2', atMs: 1000, forMs: 50, loseDisk: true },

@@ -13,7 +13,7 @@ import {
   serverSetup,
 } from '../core/state.ts';
 import type { Entry, Voters } from '../messages.ts';
-import { orderedVoters, orderOf, requesterOf } from './admin-requests.ts';
+import { adminRequestOf, requestedVoters, requesterOf } from './admin-requests.ts';
 import { noCatchUp } from './catch-up.ts';
 import { configurationBefore, isJoint, isVoter } from './configuration.ts';
 
@@ -52,7 +52,7 @@ export const membershipGuards = {
 export const membershipActions = {
   beginChange: serverSetup.assign(({ context, event }) => ({
     change: {
-      voters: orderedVoters(context, orderOf(event)),
+      voters: requestedVoters(context, adminRequestOf(event)),
       newcomers: newcomersOf(context, event),
       ...requesterOf(event),
       ...noCatchUp,
@@ -82,7 +82,9 @@ export function withConfiguration(
 
 function newcomersOf(context: ServerContext, event: RuleArgs['event']): readonly Address[] {
   const { voters } = configurationOf(context);
-  return orderedVoters(context, orderOf(event)).filter((server) => !isVoter(voters, server));
+  return requestedVoters(context, adminRequestOf(event)).filter(
+    (server) => !isVoter(voters, server),
+  );
 }
 
 /** The number of servers in `a` that are not in `b`. */

@@ -21,7 +21,7 @@ import {
   stateMachineSafety,
 } from '../properties.ts';
 import { membershipLemmas } from './lemmas.ts';
-import { parseOrders } from './parse-orders.ts';
+import { parseAdminRequests } from './parse-admin-requests.ts';
 import {
   adminRequestsComplete,
   durabilityOverConfigurations,
@@ -82,16 +82,19 @@ export const raftMembers = defineSystem({
   nodes: (parameters) => {
     const { servers, members, catchUpRounds, administrators, clients, commands } = parameters;
     const names = serverNames(servers);
-    const orders = parseOrders(parameters.orders, names);
-    const asked = (who: string) =>
-      Array.from({ length: commands }, (_, index) => `${who}.${index + 1}`);
-    const askedItself = (self: Address): readonly ServerEvent[] => [
-      ...(administrators > 0 ? [] : orders)
+    const adminRequests = parseAdminRequests(parameters.orders, names);
+    const commandsOf = (owner: string) =>
+      Array.from({ length: commands }, (_, index) => `${owner}.${index + 1}`);
+    const localOperationsOf = (self: Address): readonly ServerEvent[] => [
+      ...(administrators > 0 ? [] : adminRequests)
         .filter(({ at }) => at === undefined || at === self)
         .map(({ order }) => ({ type: 'ADMINISTER' as const, order })),
-      ...(clients > 0 ? [] : asked(self)).map((command) => ({ type: 'PROPOSE' as const, command })),
+      ...(clients > 0 ? [] : commandsOf(self)).map((command) => ({
+        type: 'PROPOSE' as const,
+        command,
+      })),
     ];
-    const asks = (operations: Parameters<typeof defineProcess>[0]['operations']) =>
+    const clientProcess = (operations: Parameters<typeof defineProcess>[0]['operations']) =>
       defineProcess({
         machine: client,
         ...withIncarnations({ servers: names, sessions: false }),
@@ -99,15 +102,15 @@ export const raftMembers = defineSystem({
         operations: operations as never,
       });
     return {
-      ...raftServers(parameters, logOnly, askedItself, {
+      ...raftServers(parameters, logOnly, localOperationsOf, {
         members,
         catchUpRounds,
       }),
       ...replicate('a', administrators, () =>
-        asks(orders.map(({ order }) => ({ type: 'ADMINISTER' as const, order }))),
+        clientProcess(adminRequests.map(({ order }) => ({ type: 'ADMINISTER' as const, order }))),
       ),
       ...replicate('c', clients, (self) =>
-        asks(asked(self).map((command) => ({ type: 'SUBMIT' as const, command }))),
+        clientProcess(commandsOf(self).map((command) => ({ type: 'SUBMIT' as const, command }))),
       ),
     };
   },

@@ -2,7 +2,7 @@
 import { and, not } from 'xstate';
 import { becomeCandidate } from '../core/election.ts';
 import { replicateAndPersist } from '../core/replication.ts';
-import { orderTransitions } from './admin-requests.ts';
+import { adminTransitions } from './admin-requests.ts';
 
 /** A leadership transfer skips pre-vote, and voters grant their votes even if they have a leader (3.10). */
 export const onTimeoutNow = {
@@ -15,7 +15,7 @@ export const onTimeoutNow = {
 
 /** How a leader handles an admin request, whether it is a message or an operation of the environment. */
 export const onAdminRequest = [
-  ...orderTransitions,
+  ...adminTransitions,
   {
     guard: and(['isTransferOrder', 'mayBeginTransfer']),
     actions: ['markOrdered', 'beginTransfer', 'watchTransfer'],

@@ -27,8 +27,8 @@ export function blocked(view: RaftView): string | undefined {
   const live = liveServers(view).map(({ address }) => address);
   if (quorumOfAll(view) === undefined) {
     const names = down.map(({ address }) => address).join(', ');
-    const why = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
-    return `no quorum of the configurations in force is up and connected${why}`;
+    const reason = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
+    return `no quorum of the configurations in force is up and connected${reason}`;
   }
   const up = view.all.filter((one) => one.up);
   const cutOff = up.find(({ address }) => !live.every((server) => reaches(view, address, server)));

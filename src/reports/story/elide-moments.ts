@@ -1,0 +1,85 @@
+/**
+ * Shortens a trace's text by omitting fault-free moments from its middle. Faults and the first and last moments stay.
+ */
+
+/** The lines of one moment, or of several merged ones. */
+export interface Block {
+  readonly lines: readonly string[];
+  readonly moments: number;
+  /** Whether the block must be kept when the text is shortened. */
+  readonly isNeeded: boolean;
+}
+
+/** A block, or the number of moments omitted in its place. */
+export type BlockOrGap = Block | { readonly left: number };
+
+/** Joins blocks that must be shown or omitted together. */
+export function joinBlocks(blocks: readonly Block[]): Block {
+  return {
+    lines: blocks.flatMap(({ lines }) => lines),
+    moments: countMoments(blocks),
+    isNeeded: blocks.some(({ isNeeded }) => isNeeded),
+  };
+}
+
+function countMoments(blocks: readonly Block[]): number {
+  return blocks.reduce((sum, { moments }) => sum + moments, 0);
+}
+
+/** Keeps the required blocks and as many others as fit into `maxLines` lines, and replaces the rest with gaps. */
+export function elideFaultFreeMoments(
+  blocks: readonly Block[],
+  maxLines: number,
+): readonly BlockOrGap[] {
+  const last = blocks.length - 1;
+  const kept = new Set([0, last - 1, last].filter((index) => index >= 0));
+  for (const [index, { isNeeded }] of blocks.entries()) if (isNeeded) kept.add(index);
+  // Fill with the nearest blocks first. Those that precede a fault or the end explain it, so they win a tie.
+  const distances = distancesTo(kept, blocks.length);
+  const distanceOf = (index: number): number => distances[index] as number;
+  const candidates = [...blocks.keys()]
+    .filter((index) => !kept.has(index))
+    .sort((one, other) => distanceOf(one) - distanceOf(other) || other - one);
+  for (const index of candidates) {
+    kept.add(index);
+    if (countLines(keptBlocks(blocks, kept)) <= maxLines) continue;
+    kept.delete(index);
+    break;
+  }
+  return keptBlocks(blocks, kept);
+}
+
+/** Each block's distance to the nearest kept block. On a tie, a block that precedes the kept one counts as nearer. */
+function distancesTo(kept: ReadonlySet<number>, length: number): readonly number[] {
+  const distances = new Array<number>(length).fill(Number.POSITIVE_INFINITY);
+  for (let index = 0, after = length; index < length; index++) {
+    after = kept.has(index) ? 0 : after + 1;
+    distances[index] = 2 * after + 1;
+  }
+  for (let index = length - 1, before = length; index >= 0; index--) {
+    before = kept.has(index) ? 0 : before + 1;
+    distances[index] = Math.min(distances[index] as number, 2 * before);
+  }
+  return distances;
+}
+
+function keptBlocks(blocks: readonly Block[], kept: ReadonlySet<number>): readonly BlockOrGap[] {
+  const result: BlockOrGap[] = [];
+  for (let index = 0; index < blocks.length; index++) {
+    const block = blocks[index] as Block;
+    let end = index;
+    while (end < blocks.length && !kept.has(end)) end++;
+    const left = blocks.slice(index, end);
+    // Keep a single line, since the note about omitting it would take a line too.
+    if (left.length === 0 || (left.length === 1 && block.lines.length === 1)) result.push(block);
+    else {
+      result.push({ left: countMoments(left) });
+      index = end - 1;
+    }
+  }
+  return result;
+}
+
+function countLines(result: readonly BlockOrGap[]): number {
+  return result.reduce((sum, one) => sum + ('left' in one ? 1 : one.lines.length), 0);
+}

@@ -1,0 +1,28 @@
+/** The front page's section on the evidence: what was model-checked, and how many figures match their sources. */
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import { contradictsClaim, formatCount, matchSummary } from '../../reports/page/cells.ts';
+import { type Block, heading, list, paragraph } from '../../reports/page/document.ts';
+import { basisLegend, cellTable } from '../../reports/page/study-page.ts';
+import type { ComparisonData } from '../comparison.ts';
+
+export function evidenceBlocks({ verdicts = [], claims, cells }: ComparisonData): readonly Block[] {
+  const checks = [...new Map(verdicts.map((row) => [row.command, row])).values(), ...claims];
+  const complete = checks.filter((one) => one.complete);
+  const states = complete.reduce((sum, { distinct }) => sum + distinct, 0);
+  const checked = joinWithAnd([
+    'two-phase commit',
+    ...(claims.length === 0 ? [] : ['three-phase commit', 'Paxos Commit', 'their variants']),
+  ]);
+  const mismatches = cells.filter(contradictsClaim);
+  return [
+    heading('How far can you trust this?'),
+    paragraph(
+      `Simulation shows what can happen, not what cannot. For ${checked}, the model checker also tried every order of messages, timeouts and crashes within stated bounds: ${complete.length} exhaustive checks, ${formatCount(states)} states. What this report says about Paxos, Raft, sagas and orchestrators rests on simulation.`,
+    ),
+    list(matchSummary(cells).map((line) => `${line}.`)),
+    paragraph(basisLegend, 'note'),
+    ...(mismatches.length === 0
+      ? []
+      : [paragraph('These figures differ from their sources:', 'unequal'), cellTable(mismatches)]),
+  ];
+}

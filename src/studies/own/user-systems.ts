@@ -1,0 +1,156 @@
+/**
+ * Compares the user's systems: how each behaves under the same faults, and what the checker finds. The expected
+ * results are their own properties.
+ */
+import { check } from '../../checker/check.ts';
+import type { CheckOptions } from '../../checker/check-contract.ts';
+import type { RunFile } from '../../model/relation/trace.ts';
+import type { PropertyVerdict, Verdict } from '../../model/system/property.ts';
+import { describeScope } from '../../model/system/scope.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import { presets } from '../../simulator/faults/presets.ts';
+import type { Run } from '../../simulator/options.ts';
+import { type Replay, replay } from '../../simulator/replay.ts';
+import { run } from '../../simulator/run.ts';
+import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
+
+/** A system, with the command-line argument that names it. */
+export interface UserSystem {
+  readonly typed: string;
+  readonly system: AnySystem;
+}
+
+/** The runs of one system under one preset of faults. */
+export interface FaultCell {
+  readonly system: string;
+  readonly preset: string;
+  readonly runs: number;
+  readonly violated: number;
+  /** Runs that ended with unfinished work. */
+  readonly unfinished: number;
+  /** Violated properties by name. */
+  readonly properties: readonly string[];
+  /** The example run: the first that violates a property, else one that did not finish, else the first. */
+  readonly seed: string;
+}
+
+export interface FaultCellWithRun extends FaultCell {
+  readonly shown: Run;
+}
+
+/** The checker's result for one system. */
+export interface CheckedSystem {
+  readonly system: string;
+  readonly verdict: Verdict;
+  readonly complete: boolean;
+  readonly distinct: number;
+  readonly scope: string;
+  readonly properties: readonly Pick<PropertyVerdict, 'name' | 'verdict'>[];
+}
+
+export interface CheckWithCounterexample extends CheckedSystem {
+  /** The first counterexample, and its replay for pictures. */
+  readonly counterexample?: {
+    readonly file: RunFile;
+    readonly replayed: Replay;
+    readonly of: string;
+  };
+}
+
+/** The presets for the most common network and machine faults. */
+export const comparedPresets = [
+  'none',
+  'loss',
+  'duplication',
+  'crash',
+  'crash-for-ever',
+  'partition',
+  'delay',
+  'chaos',
+] as const;
+
+/** Runs the system `runs` times under the preset; the seeds are those of `run --runs`. */
+export function measureFaults(
+  userSystem: UserSystem,
+  preset: string,
+  runs: number,
+): FaultCellWithRun {
+  const { system } = userSystem;
+  const options = { seed: 1, runs, preset };
+  const results = Array.from({ length: runs }, (_, index) => {
+    const seed = seedOf(1, index + 1);
+    return run(system, optionsOfRun(system, options, seed));
+  });
+  const violated = results.filter(({ verdict }) => verdict === 'violated');
+  const unfinished = results.filter(
+    (one) => one.verdict !== 'violated' && one.outcome !== 'recovered',
+  );
+  const chosen = violated[0] ?? unfinished[0] ?? (results[0] as Run);
+  const seed = String(chosen.seed);
+  const names = violated.flatMap(({ properties }) =>
+    properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name),
+  );
+  return {
+    system: userSystem.typed,
+    preset,
+    runs,
+    violated: violated.length,
+    unfinished: unfinished.length,
+    properties: [...new Set(names)],
+    seed,
+    shown: run(system, { ...optionsOfRun(system, options, seed), trace: true }),
+  };
+}
+
+/**
+ * The state budget for the remaining properties once one is violated, since a buggy system's states may grow without
+ * bound.
+ */
+const statesAfterViolation = 20_000;
+
+/** Checks the system in its own scope. */
+export function checkUserSystem(
+  { typed, system }: UserSystem,
+  maxStates: number,
+  onProgress: (distinct: number) => void,
+): CheckWithCounterexample {
+  const checkWith = (options: CheckOptions) =>
+    check(system, {
+      ...options,
+      pulse: ({ distinct }) => {
+        onProgress(distinct);
+        return true;
+      },
+    });
+  const first = checkWith({ maxStates });
+  const hasUndecidedProperties =
+    first.verdict === 'violated' && !first.complete && first.distinct < statesAfterViolation;
+  const { verdict, complete, distinct, scope, properties } = hasUndecidedProperties
+    ? checkWith({ maxStates: statesAfterViolation, counterexamples: 2 })
+    : first;
+  const violation = properties.find(
+    (one) => one.verdict === 'violated' && one.counterexample !== undefined,
+  );
+  const file = violation?.counterexample;
+  return {
+    system: typed,
+    verdict,
+    complete,
+    distinct,
+    scope: scope === undefined ? '' : describeScope(scope),
+    properties: properties.map(({ name, verdict: userSystem }) => ({ name, verdict: userSystem })),
+    ...(violation !== undefined && file !== undefined && 'decisions' in file
+      ? { counterexample: { file, replayed: replay(system, file), of: violation.name } }
+      : {}),
+  };
+}
+
+/** Summarizes a cell, such as `holds`, `violated in 3 of 20` or `holds, 5 of 20 do not finish`. */
+export function cellSummary({ violated, unfinished, runs }: FaultCell): string {
+  if (violated > 0) return `violated in ${violated} of ${runs}`;
+  return unfinished > 0 ? `holds, ${unfinished} of ${runs} do not finish` : 'holds';
+}
+
+export function presetDescription(preset: string): string {
+  return presets[preset]?.description ?? preset;
+}

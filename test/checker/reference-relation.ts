@@ -1,0 +1,148 @@
+/**
+ * A reference implementation of the relation in docs/semantics.md, which enumerates all states within a scope by their
+ * canonical strings. Its steps are in reference-moves.ts, and the nodes in reference-nodes.ts.
+ */
+
+import { movesOf, suspendedIn } from './reference-moves.ts';
+import { type Node, newNode, runNode, started } from './reference-nodes.ts';
+import {
+  type Avoided,
+  definitionAt,
+  enabledChoices,
+  groupChoices,
+  type Move,
+  stepWithCrashes,
+} from './reference-steps.ts';
+import { firstReadings, tickSuccessors } from './reference-time.ts';
+import {
+  type CheckConfig,
+  emptyWorld,
+  type PropertyView,
+  propertyViewOf,
+  type World,
+  withEffects,
+  withNode,
+  worldKey,
+} from './reference-worlds.ts';
+
+export interface Step {
+  readonly to: number;
+  /** The fairness obligations that the step discharges: its own action, and the timers that it ended. */
+  readonly settles: readonly string[];
+  readonly type: Avoided | undefined;
+}
+
+export interface Visited {
+  readonly seen: PropertyView;
+  readonly depth: number;
+  readonly steps: Step[];
+  /** The enabled actions that are subject to fairness. */
+  readonly possible: Set<string>;
+  /** Actions that only wait for a forced write. */
+  readonly suspended: () => ReadonlySet<string>;
+  /** Whether a step leads out of bounds. */
+  cut: boolean;
+}
+
+/**
+ * Explores at most `limit` states. Undefined if there are more, or if the initial state has a pending immediate choice.
+ */
+export function exploreReference(config: CheckConfig, limit: number) {
+  const { bound, timing, time } = config;
+  const states: Visited[] = [];
+  const worlds: World[] = [];
+  const indices = new Map<string, number>();
+  let generated = 0;
+  let outOfBounds = 0;
+  const add = (world: World, depth: number): number | undefined => {
+    const key = worldKey(config, world);
+    const existing = indices.get(key);
+    const observed = config.viewOf?.(world) ?? propertyViewOf(config.nodes, world);
+    const isInside = existing !== undefined || bound?.holds(observed) !== false;
+    if (isInside || bound?.counted === true) generated++;
+    if (!isInside) outOfBounds++;
+    if (existing !== undefined || !isInside) return existing;
+    indices.set(key, worlds.push(world) - 1);
+    const suspended = () => suspendedIn(config, world);
+    return (
+      states.push({
+        seen: observed,
+        depth,
+        steps: [],
+        possible: new Set(),
+        suspended,
+        cut: false,
+      }) - 1
+    );
+  };
+  for (const first of initialWorlds(config))
+    if (enabledChoices(config, first, true).length > 0 || add(first, 0) === undefined)
+      return undefined;
+
+  for (let index = 0; index < states.length; index++) {
+    if (states.length > limit) return undefined;
+    const from = states[index] as Visited;
+    const world = worlds[index] as World;
+    const addEdge = (to: number | undefined, settles: readonly string[], type?: Avoided): void => {
+      if (to === undefined) from.cut = true;
+      else from.steps.push({ to, settles, type });
+    };
+    /** A state with an immediate choice belongs to the step that led there. */
+    const follow = ({ world: next, action, settles, type }: Move): void => {
+      if (action !== undefined) from.possible.add(action);
+      const now = enabledChoices(config, next, true);
+      const all = action === undefined ? settles : [action, ...settles];
+      if (now.length === 0) {
+        for (const successor of groupChoices(config, next))
+          addEdge(add(successor, from.depth + 1), all, type);
+        return;
+      }
+      for (const { index: at, begun, processEvent: given, action: chosen } of now) {
+        for (const move of stepWithCrashes(config, next, at, begun, { events: [given] }, chosen))
+          follow({
+            world: move.world,
+            settles: [...all, ...move.settles],
+            ...(type && { type }),
+          });
+      }
+    };
+    const { moves, isUrgent } = movesOf(config, world);
+    for (const move of moves) follow(move);
+    if (timing !== 'timed' || isUrgent) continue;
+    from.possible.add('tick');
+    if (world.ticks === time.ticks) {
+      outOfBounds++;
+      from.cut = true;
+    } else
+      for (const afterTick of tickSuccessors(config, world))
+        addEdge(add(afterTick, from.depth + 1), ['tick']);
+  }
+  const depth = Math.max(...states.map((state) => state.depth)) + 1;
+  return { states, generated, outside: outOfBounds, depth };
+}
+
+/** One state for each initial state and each assignment of the clocks. */
+function initialWorlds(config: CheckConfig): readonly World[] {
+  const { starts, time, scope, rangeOf: lawOf } = config;
+  return starts.flatMap((start) =>
+    firstReadings(config).flatMap((readings) => {
+      let first = emptyWorld(config);
+      for (const index of config.nodes.keys()) {
+        const definition = definitionAt(config, index);
+        const inputs = definition.processes.map(({ address }) => start[address]);
+        const hasInputs = inputs.some((input) => input !== undefined);
+        const before: Node = {
+          ...newNode,
+          reading: (readings[index] ?? 0) * time.tickMs,
+          ...(hasInputs ? { inputs } : {}),
+        };
+        const { node, effects } = started(definition, before, lawOf);
+        const run = runNode(definition, node, { effects, events: [] }, -1, lawOf);
+        const { inputs: _, ...ready } = run.node;
+        const initialNode = hasInputs && scope.restarts > 0 ? { ...ready, inputs } : ready;
+        first = withEffects(config, withNode(first, index, initialNode), run.done);
+      }
+      return groupChoices(config, first);
+    }),
+  );
+}
