@@ -20,46 +20,67 @@ export interface EnclosedDefinition {
 
 /** The named state machines that are embedded in a template or an AWS CLI output; undefined for any other file. */
 export function enclosedDefinitions(value: JsonObject): readonly EnclosedDefinition[] | undefined {
-  const {
-    Resources: resources,
-    stepFunctions,
-    stateMachineArn,
-    name: machineName,
-    definition,
-  } = value;
+  const { stateMachineArn, name: machineName, definition } = value;
   if (stateMachineArn !== undefined && typeof definition === 'string')
     return [{ name: String(machineName), definition }];
-  if (isObject(resources))
-    return Object.entries(resources).flatMap(([name, one]): readonly EnclosedDefinition[] => {
-      if (!isObject(one) || !isObject(one.Properties) || !isStateMachine(one.Type)) return [];
-      const {
-        Definition: object,
-        DefinitionString: text,
-        DefinitionUri: file,
-        DefinitionS3Location: bucket,
-      } = one.Properties;
-      const definition = withPlaceholders(object ?? text ?? null);
-      if (definition !== null) {
-        const variables = [object ?? text].flatMap((one) =>
-          isObject(one) && Array.isArray(one['Fn::Sub']) ? [one['Fn::Sub'][1] as Json] : [],
-        );
-        const references = collectReferences(
-          resources,
-          withPlaceholders(one.Properties.DefinitionSubstitutions ?? variables[0] ?? null),
-        );
-        return [{ name, definition, references }];
-      }
-      const elsewhere = withPlaceholders(file ?? bucket ?? null);
-      const location = typeof elsewhere === 'string' ? elsewhere : JSON.stringify(elsewhere);
-      return [{ name, elsewhere: location }];
-    });
-  if (!isObject(stepFunctions)) return terraformDefinitions(value);
-  const machines = stepFunctions.stateMachines;
-  return Object.entries(isObject(machines) ? machines : {}).flatMap(([name, one]) =>
-    isObject(one) && one.definition !== undefined
-      ? [{ name, definition: withPlaceholders(one.definition) }]
-      : [],
+  if (isObject(value.Resources)) return templateDefinitions(value.Resources);
+  return terraformDefinitions(value) ?? serverlessDefinitions(value);
+}
+
+function templateDefinitions(resources: JsonObject): readonly EnclosedDefinition[] {
+  return Object.entries(resources).flatMap(([name, one]): readonly EnclosedDefinition[] => {
+    if (!isObject(one) || !isObject(one.Properties) || !isStateMachine(one.Type)) return [];
+    const {
+      Definition: object,
+      DefinitionString: text,
+      DefinitionUri: file,
+      DefinitionS3Location: bucket,
+    } = one.Properties;
+    const definition = withPlaceholders(object ?? text ?? null);
+    if (definition !== null) {
+      const variables = [object ?? text].flatMap((one) =>
+        isObject(one) && Array.isArray(one['Fn::Sub']) ? [one['Fn::Sub'][1] as Json] : [],
+      );
+      const references = collectReferences(
+        resources,
+        withPlaceholders(one.Properties.DefinitionSubstitutions ?? variables[0] ?? null),
+      );
+      return [{ name, definition, references }];
+    }
+    const elsewhere = withPlaceholders(file ?? bucket ?? null);
+    const location = typeof elsewhere === 'string' ? elsewhere : JSON.stringify(elsewhere);
+    return [{ name, elsewhere: location }];
+  });
+}
+
+/**
+ * The state machines of `serverless.yml`, or of a part of it that `${file(...)}` includes: the value of `stepFunctions`,
+ * of `stateMachines`, or of one machine.
+ */
+function serverlessDefinitions(value: JsonObject): readonly EnclosedDefinition[] | undefined {
+  const { stepFunctions, resources } = value;
+  const isMachine = (one: Json): boolean =>
+    isObject(one) && isObject(one.definition) && one.definition.States !== undefined;
+  const machines =
+    (isObject(stepFunctions) ? stepFunctions.stateMachines : stepFunctions) ??
+    value.stateMachines ??
+    (isMachine(value)
+      ? { [typeof value.name === 'string' ? value.name : 'definition']: value }
+      : Object.fromEntries(Object.entries(value).filter(([, one]) => isMachine(one))));
+  const found = Object.entries(isObject(machines) ? machines : { stateMachines: machines }).flatMap(
+    ([name, one]): readonly EnclosedDefinition[] => {
+      const definition = isObject(one) ? one.definition : one;
+      const [, file] =
+        (typeof definition === 'string' && /^\$\{file\((.+?)\)/.exec(definition)) || [];
+      if (file !== undefined) return [{ name, elsewhere: file }];
+      return isObject(one) && definition !== undefined
+        ? [{ name, definition: withPlaceholders(definition) }]
+        : [];
+    },
   );
+  if (isObject(resources) && isObject(resources.Resources))
+    found.push(...templateDefinitions(resources.Resources));
+  return found.length > 0 || stepFunctions !== undefined ? found : undefined;
 }
 
 const isStateMachine = (type: Json | undefined): boolean =>

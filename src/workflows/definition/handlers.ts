@@ -26,6 +26,11 @@ export function objectList(
 ): readonly JsonObject[] {
   const value = holder[field];
   if (value === undefined) return [];
+  if (typeof value === 'string' && value.includes('${'))
+    reject(
+      `${location}.${field}`,
+      `it is the placeholder ${value}; give the rendered definition, such as the output of \`terraform show -json\``,
+    );
   if (!Array.isArray(value)) return reject(`${location}.${field}`, 'it must be a list, in [ ]');
   const invalidIndex = value.findIndex((one: Json) => !isObject(one));
   if (invalidIndex >= 0)

@@ -1,7 +1,8 @@
 /** Parses JSON or YAML, and rejects what a parser would silently misread. */
-import { type Document, LineCounter, parseDocument } from 'yaml';
+import type { Document } from 'yaml';
 import { UserError } from '../../model/data/errors.ts';
 import type { Json } from '../data/json.ts';
+import { parseYaml } from '../sources/yaml.ts';
 import { expandShortTags } from './enclosing.ts';
 
 export function parseJsonOrYaml(text: string, file: string): Json {
@@ -20,15 +21,10 @@ export function parseJsonOrYaml(text: string, file: string): Json {
     const withQuotedPlaceholders = isJson
       ? text.replace(/(:\s*|[[,]\s*)(\$\{[^}"]*\})(?=\s*[,}\]])/g, '$1"$2"')
       : text;
-    const lines = new LineCounter();
-    const document = parseDocument(withQuotedPlaceholders, {
-      lineCounter: lines,
-      uniqueKeys: true,
-      merge: true,
-    });
+    const { document } = parseYaml(withQuotedPlaceholders, { uniqueKeys: true, merge: true });
     const [error] = document.errors;
     if (error !== undefined) {
-      const { line, col } = lines.linePos(error.pos[0]);
+      const { line, col } = error.linePos?.[0] ?? { line: 1, col: 1 };
       const [summary = ''] = error.message.split(/ at line |\n/);
       if (/call stack/.test(summary))
         throw new UserError(`${file}: the definition is nested too deeply to be read`);

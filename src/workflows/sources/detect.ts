@@ -1,9 +1,9 @@
 /** Decides by name and content which files of a folder are read as workflows, like files that are named explicitly. */
-import { parseDocument } from 'yaml';
 import { isBpmn } from '../bpmn/read.ts';
 import { isObject, type Json } from '../data/json.ts';
 import { type EnclosedDefinition, enclosedDefinitions } from '../definition/enclosing.ts';
-import { hasInlineDefinition, isTerraformSource } from './terraform.ts';
+import { hasInlineDefinition, isTerraformSource, unknownUntilApply } from './terraform.ts';
+import { parseYaml } from './yaml.ts';
 
 /**
  * The classification of a file. `workflow`: it is read, and an error in it fails the command. `skipped`: it only
@@ -69,7 +69,7 @@ export function detect(text: string, path: string): Detection {
     return { is: 'workflow' };
   const enclosed = enclosedDefinitions(value) ?? [];
   if (enclosed.length === 0) return mention;
-  if (value.Resources === undefined || enclosed.some(({ definition }) => definition !== undefined))
+  if (enclosed.some(({ elsewhere }) => elsewhere === undefined || elsewhere === unknownUntilApply))
     return { is: 'workflow' };
   return { is: 'template', references: referencesOf(enclosed) };
 }
@@ -88,7 +88,7 @@ function dataOf(text: string): Json | undefined {
     return JSON.parse(text) as Json;
   } catch {
     try {
-      const document = parseDocument(text, { uniqueKeys: false, merge: true, logLevel: 'silent' });
+      const { document } = parseYaml(text, { uniqueKeys: false, merge: true, logLevel: 'silent' });
       return document.errors.length > 0
         ? undefined
         : (document.toJS({ maxAliasCount: 100 }) as Json);

@@ -1,8 +1,9 @@
 /** Finds the line at which a state or task is defined. */
 import { visit as visitJson } from 'jsonc-parser';
-import { isMap, isPair, isScalar, isSeq, parseDocument, visit } from 'yaml';
+import { type Document, isMap, isPair, isScalar, isSeq, visit } from 'yaml';
 import type { SourceLocation } from '../../findings/finding.ts';
 import { createLocator } from '../../findings/locator.ts';
+import { parseYaml } from './yaml.ts';
 
 /** A key that names a state, or a task of the Open Workflow format. */
 interface Key {
@@ -15,10 +16,14 @@ interface Key {
 const taskLists = ['do', 'try', 'branches'];
 
 /** Returns a function that locates a state; `machine` is the name of its state machine in a template. */
-export function stateLocator(text: string, file: string) {
+export function stateLocator(source: string, file: string) {
+  const yaml = /^\s*\{/.test(source)
+    ? undefined
+    : parseYaml(source, { uniqueKeys: false, logLevel: 'silent' });
+  const text = yaml?.text ?? source;
   const at = createLocator(text, file);
   const keys = new Map<string, Key[]>();
-  for (const key of /^\s*\{/.test(text) ? jsonKeys(text) : yamlKeys(text))
+  for (const key of yaml === undefined ? jsonKeys(text) : yamlKeys(yaml.document))
     keys.set(key.name, [...(keys.get(key.name) ?? []), key]);
   return (state: string | undefined, machine: string | undefined): SourceLocation => {
     const keysNamed = (name: string) =>
@@ -79,9 +84,9 @@ function jsonKeys(text: string): readonly Key[] {
   return found;
 }
 
-function yamlKeys(text: string): readonly Key[] {
+function yamlKeys(document: Document): readonly Key[] {
   const found: Key[] = [];
-  visit(parseDocument(text, { uniqueKeys: false, logLevel: 'silent' }), {
+  visit(document, {
     Pair(_, { key }, ancestors) {
       if (!isScalar(key)) return;
       const path = ancestors.flatMap((one) =>

@@ -1,0 +1,117 @@
+/** Templates as people write them: YAML that only CloudFormation accepts, and the parts of `serverless.yml`. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { readWorkflow, readWorkflows } from '../../src/workflows/index.ts';
+import { detect } from '../../src/workflows/sources/detect.ts';
+import { stateLocator } from '../../src/workflows/sources/locations.ts';
+import { parseYaml } from '../../src/workflows/sources/yaml.ts';
+
+const template = `Description: |
+  'An unclosed quote and [ in a block are text.
+Resources:
+  Role:
+    Properties:
+      Arns:
+        - Fn::Join: [
+          '', [ # it's a comment ]
+            'arn:]', !Ref AWS::Partition
+        ]]
+  Order:
+    Type: AWS::StepFunctions::StateMachine
+    Properties:
+      Definition:
+        StartAt: Prompt
+        States:
+          Prompt:
+            Type: Pass
+            Result: 'It''s one
+            text: [a]'
+            Next: Done
+          Done:
+            Type: Succeed
+`;
+
+test.each(['\n', '\r\n'])(
+  'lines inside brackets and quotes need no indentation (line end %j)',
+  (end) => {
+    const text = template.replaceAll('\n', end);
+    expect(detect(text, 'template.yaml')).toEqual({ is: 'workflow' });
+    expect(readWorkflow(text, 'template.yaml').States.Prompt?.Result).toBe("It's one text: [a]");
+    expect(stateLocator(text, 'template.yaml')('Done', 'Order')).toMatchObject({
+      line: 22,
+      column: 11,
+    });
+  },
+);
+
+test('a quote that is never closed is still rejected with its line', () => {
+  expect(() => readWorkflow(template.replace("[a]'", '[a]'), 'template.yaml')).toThrow(
+    /Missing closing 'quote, at line 19/,
+  );
+});
+
+const definition = { StartAt: 'Done', States: { Done: { Type: 'Succeed' } } };
+const resource = {
+  Type: 'AWS::StepFunctions::StateMachine',
+  Properties: { Definition: definition },
+};
+
+test.each([
+  ['stepFunctions', { stateMachines: { order: { definition } } }],
+  ['stateMachines', { order: { definition } }],
+  ['one machine', { name: 'order', definition }],
+  ['resources', { service: 'shop', resources: { Resources: { order: resource } } }],
+])('a file with the Serverless Framework’s %s is read', (_, content) => {
+  const text = JSON.stringify(content);
+  expect(detect(text, 'part.json')).toEqual({ is: 'workflow' });
+  expect(readWorkflows(text, 'part.json')).toEqual([{ name: 'order', machine: definition }]);
+});
+
+test.each([
+  ['stateMachines', `stepFunctions: \${file(./order.yml)}`],
+  ['order', `stepFunctions:\n  stateMachines:\n    order: \${file(./order.yml):order}`],
+  [
+    'order',
+    `stepFunctions:\n  stateMachines:\n    order:\n      definition: \${file(./order.yml)}`,
+  ],
+])('an included file is a reference of %s', (name, text) => {
+  expect(detect(text, 'serverless.yml')).toEqual({
+    is: 'template',
+    references: [{ name, elsewhere: './order.yml' }],
+  });
+});
+
+test('a placeholder for all Retriers is rejected with the fix', () => {
+  const Work = { Type: 'Task', Resource: 'work', Retry: `\${retries}`, End: true };
+  expect(() =>
+    readWorkflow(JSON.stringify({ StartAt: 'Work', States: { Work } }), 'a.json'),
+  ).toThrow(/States.Work.Retry: it is the placeholder \$\{retries\}; give the rendered definition/);
+});
+
+test('any mix of YAML fragments is parsed or has errors, and keeps its lines', () => {
+  const fragment = fc.constantFrom(
+    'a: ',
+    '- ',
+    '[',
+    ']',
+    '{',
+    '}',
+    "'",
+    '"',
+    '\\',
+    '#',
+    '|',
+    '!Ref ',
+    ' ',
+    '\n',
+    '\n  ',
+  );
+  const linesOf = (text: string) => text.split('\n').map((line) => line.trim());
+  fc.assert(
+    fc.property(fc.array(fragment, { maxLength: 25 }), (fragments) => {
+      const text = fragments.join('');
+      expect(linesOf(parseYaml(text, { logLevel: 'silent' }).text)).toEqual(linesOf(text));
+    }),
+    { seed: 1, numRuns: 1000 },
+  );
+});
