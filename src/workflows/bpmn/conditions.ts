@@ -1,7 +1,9 @@
 /**
- * Which outgoing flows a node can take together. Data are unknown, so any condition can hold, except that simple
+ * Which outgoing flows a node can take together. Data are unknown, so any condition can hold, except that
  * comparisons of the same variable are related: `approved` and `!approved` never both hold.
  */
+import { groupBy } from '../../model/data/group-by.ts';
+import { comparisonsIn, evaluate, type Formula, parseFormula, type Value } from './formula.ts';
 import { type BpmnNode, type Flow, processOf } from './graph.ts';
 
 /** The maximum number of conditional flows for which all combinations are explored. Above it, only some are. */
@@ -29,27 +31,27 @@ export function branchingOf(node: BpmnNode): Branching {
       outgoing.some(({ label, isDefault }) => label !== '' || isDefault));
   const conditional = others.filter(
     ({ condition }) =>
-      isLabelled || (condition !== undefined && comparisonOf(condition).subject !== 'true'),
+      isLabelled || (condition !== undefined && !isAlwaysTrue(parseFormula(condition))),
   );
   const unconditional = others.filter((flow) => !conditional.includes(flow));
-  const tests = conditional.map(({ condition, id }) => comparisonOf(condition || `flow ${id}`));
+  const tests = conditional.map(({ condition, id }) => parseFormula(condition || `flow ${id}`));
+  const isSatisfiable = satisfiability(tests);
   const canMatchNothing =
     defaults.length + unconditional.length === 0 &&
     conditional.every(({ condition }) => Boolean(condition)) &&
-    isSatisfiable(tests, []);
+    isSatisfiable([]);
   if (kind === 'exclusive')
     return { choices: outgoing.map((flow) => [flow]), canMatchNothing, isPartial: false };
   if (conditional.length === 0) return plain;
   const choices = subsetsOf(conditional.length)
-    .filter((subset) => isSatisfiable(tests, subset))
+    .filter((subset) => isSatisfiable(subset))
     .map((subset) => [
       ...unconditional,
       ...(subset.length === 0 ? defaults : subset.map((index) => conditional[index] as Flow)),
     ])
     .filter((flows) => flows.length > 0);
-  const isExclusive = tests.every(
-    ({ subject, operator }) => subject === tests[0]?.subject && operator === '==',
-  );
+  const isExclusive =
+    variablesOf(tests).length === 1 && tests.every(({ operator }) => operator === '==');
   return {
     choices: choices.length > 0 ? choices : [[]],
     canMatchNothing,
@@ -65,88 +67,88 @@ function subsetsOf(size: number): readonly (readonly number[])[] {
   return Array.from({ length: 2 ** size }, (_, bits) => all.filter((one) => (bits >> one) & 1));
 }
 
-type Value = string | number | boolean;
+const isAlwaysTrue = (formula: Formula): boolean =>
+  comparisonsIn(formula).length === 0 && evaluate(formula, new Map());
 
-interface Comparison {
-  readonly subject: string;
-  readonly operator: string;
-  readonly value: Value;
-}
-
-const operators: Readonly<Record<string, string>> = {
-  '=': '==',
-  '===': '==',
-  eq: '==',
-  '!==': '!=',
-  ne: '!=',
-  lt: '<',
-  le: '<=',
-  gt: '>',
-  ge: '>=',
-};
+const variablesOf = (formulas: readonly Formula[]): readonly string[] => [
+  ...new Set(formulas.flatMap(comparisonsIn).map(({ subject }) => subject)),
+];
 
 /**
- * Parses JUEL, FEEL, XPath or JavaScript. Anything but a simple comparison becomes a boolean variable named by its
- * text.
+ * Whether an activity takes several flows only if conditions on different variables hold together. The data may rule that
+ * out: authors often use such flows as alternatives.
  */
-function comparisonOf(condition: string): Comparison {
-  const text = condition
-    .replace(/^[$#]\{(.*)\}$/s, '$1')
-    .replace(/^=/, '')
-    .trim();
-  const isCompound = /&&|\|\||\s(and|or)\s/.test(text);
-  const [, parenthesized] = /^(?:!|not)\s*\(([^()]*(?:\([^()]*\)[^()]*)*)\)$/.exec(text) ?? [];
-  const [, simple] = /^(?:!|not\s)\s*([^\s=<>&|]+)$/.exec(text) ?? [];
-  const negated = parenthesized ?? simple;
-  if (negated !== undefined) {
-    const inner = comparisonOf(negated);
-    return { ...inner, operator: negatedOperators[inner.operator] as string };
-  }
-  const [, subject, sign = '', literal = ''] =
-    /^([^=!<>]*[^=!<>\s])\s*([=!]==?|[<>]=?|=|\s(?:eq|ne|lt|le|gt|ge)\s)\s*(true|false|null|-?\d+(?:\.\d+)?|"[^"]*"|'[^']*')$/.exec(
-      text,
-    ) ?? [];
-  if (isCompound || subject === undefined) return { subject: text, operator: '==', value: true };
-  const value = /^["']/.test(literal)
-    ? literal.slice(1, -1)
-    : literal === 'null'
-      ? literal
-      : literal === 'true' || literal === 'false'
-        ? literal === 'true'
-        : Number(literal);
-  return { subject, operator: operators[sign.trim()] ?? sign.trim(), value };
-}
-
-const negatedOperators: Readonly<Record<string, string>> = {
-  '==': '!=',
-  '!=': '==',
-  '<': '>=',
-  '>=': '<',
-  '>': '<=',
-  '<=': '>',
-};
-
-/** Whether some data satisfy the comparisons at the indices in `trueIndices`, and none of the others. */
-function isSatisfiable(tests: readonly Comparison[], trueIndices: readonly number[]): boolean {
-  return [...new Set(tests.map(({ subject }) => subject))].every((name) => {
-    const values = tests.filter(({ subject }) => subject === name).map(({ value }) => value);
-    const samples = values.flatMap((value): readonly Value[] => {
-      if (typeof value === 'boolean') return [true, false];
-      return typeof value === 'number'
-        ? [value - 1e-6, value, value + 1e-6]
-        : [value, '', `${value}~`];
-    });
-    return samples.some((sample) =>
-      tests.every(
-        (test, index) =>
-          test.subject !== name || holds(test, sample) === trueIndices.includes(index),
-      ),
+export function splitsOnUnrelatedConditions(node: BpmnNode): boolean {
+  if (node.kind === 'parallel' || node.kind === 'inclusive') return false;
+  const splits = branchingOf(node).choices.filter((flows) => flows.length > 1);
+  const isUnrelated = (flows: readonly Flow[]): boolean => {
+    const variables = flows.map(({ condition }) =>
+      variablesOf([parseFormula(condition ?? 'true')]),
     );
-  });
+    return variables.every(({ length }) => length > 0) && new Set(variables.flat()).size > 1;
+  };
+  return splits.length > 0 && splits.every(isUnrelated);
 }
 
-function holds({ operator, value }: Comparison, sample: Value): boolean {
-  if (operator === '==' || operator === '!=') return (sample === value) === (operator === '==');
-  if (sample === value) return operator.endsWith('=');
-  return operator.startsWith('<') ? sample < value : sample > value;
+/** With more combinations of sample values than this, the conditions of a group are taken as independent. */
+const maxAssignments = 20_000;
+
+/** Returns a function that tests whether some data satisfy the formulas at the given indices, and none of the others. */
+function satisfiability(formulas: readonly Formula[]): (trueIndices: readonly number[]) => boolean {
+  const groups = relatedGroups(formulas).flatMap((indices) => {
+    const members = indices.map((index) => formulas[index] as Formula);
+    const outcomes = assignmentsOf(members)?.map((values) =>
+      indices.filter((index) => evaluate(formulas[index] as Formula, values)).join(),
+    );
+    return outcomes === undefined
+      ? []
+      : [{ indices: new Set(indices), outcomes: new Set(outcomes) }];
+  });
+  return (trueIndices) =>
+    groups.every(({ indices, outcomes }) =>
+      outcomes.has(trueIndices.filter((index) => indices.has(index)).join()),
+    );
+}
+
+/** Partitions the indices of the formulas so that different groups share no variable. */
+function relatedGroups(formulas: readonly Formula[]): readonly (readonly number[])[] {
+  const parents = new Map<string, string>();
+  const rootOf = (variable: string): string => {
+    const parent = parents.get(variable) ?? variable;
+    return parent === variable ? variable : rootOf(parent);
+  };
+  const representatives = formulas.map((formula) => {
+    const [first = '', ...others] = variablesOf([formula]);
+    for (const other of others) parents.set(rootOf(other), rootOf(first));
+    return first;
+  });
+  return [
+    ...groupBy(formulas.keys(), (index) => rootOf(representatives[index] as string)).values(),
+  ];
+}
+
+/** Values of the variables that give every possible outcome of their comparisons; undefined if there are too many. */
+function assignmentsOf(formulas: readonly Formula[]) {
+  let assignments: readonly ReadonlyMap<string, Value>[] = [new Map()];
+  for (const [variable, comparisons] of groupBy(
+    formulas.flatMap(comparisonsIn),
+    ({ subject }) => subject,
+  )) {
+    const samples = samplesAround(comparisons.map(({ value }) => value));
+    if (assignments.length * samples.length > maxAssignments) return undefined;
+    assignments = assignments.flatMap((values) =>
+      samples.map((sample) => new Map(values).set(variable, sample)),
+    );
+  }
+  return assignments;
+}
+
+/** The constants that a variable is compared with, and values of the same type on both sides of each. */
+function samplesAround(constants: readonly Value[]): readonly Value[] {
+  const samples = constants.flatMap((value): readonly Value[] => {
+    if (typeof value === 'boolean') return [true, false];
+    if (typeof value === 'number') return [value - 1e-6, value, value + 1e-6];
+    return value === null ? [null] : [value, '', `${value}~`];
+  });
+  return samples.every((sample) => sample === null) ? [null, ''] : [...new Set(samples)];
 }

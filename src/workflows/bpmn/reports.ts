@@ -1,6 +1,7 @@
 /** The message, fix and severity of each finding in a BPMN process. */
 import { type Finding, findingOf } from '../rules/finding.ts';
 import type { RuleId } from '../rules/rules.ts';
+import { splitsOnUnrelatedConditions } from './conditions.ts';
 import { isForCaller } from './defects.ts';
 import {
   ancestorsOf,
@@ -8,6 +9,7 @@ import {
   type BpmnNode,
   downstreamOf,
   type Flow,
+  lacksIncoming,
   processOf,
 } from './graph.ts';
 import type { Move } from './move.ts';
@@ -98,7 +100,8 @@ export function messageDeadlock(
     {
       what: isDrawn ? what : `${what}, unless a process outside this file sends it`,
       fix: 'send a message on every path of the sender and receive the alternatives with an event-based gateway, or add a timer',
-      severity: isDrawn ? 'error' : 'warning',
+      // A receiver without an incoming flow may be meant as an optional entry point.
+      severity: isDrawn && !waiting.every(lacksIncoming) ? 'error' : 'warning',
     },
     path,
   );
@@ -166,15 +169,18 @@ export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move
     after.at(-1) ??
     merge;
   const mergeName = repeated === merge ? 'it' : merge.name;
+  const hasNonInterrupting = fork.handlers.some(({ interrupts }) => !interrupts);
+  const dependsOnData = !hasNonInterrupting && splitsOnUnrelatedConditions(fork);
   return report(
     'missing-join',
     [merge, repeated, fork.kind === 'process' ? undefined : fork],
     {
-      what: `${repeated.name} can happen twice: two branches that begin at ${fork.name} reach ${mergeName} without being joined`,
+      what: `${repeated.name} can happen twice: two branches that begin at ${fork.name} reach ${mergeName} without being joined${dependsOnData ? ', if two of its conditions hold at once' : ''}`,
+      severity: dependsOnData ? 'warning' : 'error',
       fix:
         fork.kind === 'parallel' || fork.kind === 'inclusive'
           ? `join the branches with ${fork.kind === 'parallel' ? 'a parallel' : 'an inclusive'} gateway, or split them with an exclusive one if only one should run`
-          : fork.handlers.some(({ interrupts }) => !interrupts)
+          : hasNonInterrupting
             ? 'give the path of the non-interrupting event its own end event, or make the event interrupting'
             : 'join the branches with a parallel gateway, or split them with an exclusive one if only one should run',
     },

@@ -46,6 +46,12 @@ export function structureFindings(net: Net): readonly Finding[] {
         `${name} jumps to the link "${node.code}", which no catch event in the same scope has`,
         'give the throw and the catch event the same link name',
       );
+    if (node.isForCompensation && node.incoming.length > 0)
+      return disconnected(
+        `${name} is marked as a compensation handler, but a sequence flow leads to it, which the specification forbids`,
+        'remove isForCompensation, or remove its sequence flows',
+        true,
+      );
     if (node.isForCompensation && !node.isEventSubprocess && !handlers.has(node))
       return disconnected(
         `${name} is a compensation handler of no activity, so it never runs`,

@@ -97,6 +97,12 @@ const singular = (word: string): string => word.replace(/(?<=\w\w[^su])s$/, '');
 const includesAll = (all: readonly string[], subset: readonly string[]): boolean =>
   subset.length > 0 && subset.every((word) => all.includes(word));
 
+/** Drops the words that say when a task runs: the object of `ReleaseLockBeforeRetry` is the lock. */
+function withoutQualifier(object: readonly string[]): readonly string[] {
+  const index = object.findIndex((word) => /^(before|after|on|when|if|due|because)$/.test(word));
+  return index < 0 ? object : object.slice(0, index);
+}
+
 /** For each task, the tasks that compensate it by their names. */
 export function namedCompensations(names: readonly string[]): Map<string, string[]> {
   const phrases = names.map(phraseOf);
@@ -116,11 +122,12 @@ export function namedCompensations(names: readonly string[]): Map<string, string
     const isGeneral = generalVerbs.includes(verb) || /^(refund|cancel|release)$/.test(verb);
     if (tasks.length === 0 && sameObject.length === 1 && object.length > 0 && isGeneral)
       tasks = sameObject;
-    if (tasks.length === 0)
-      tasks = forward.filter(
-        (one) =>
-          isOpposite(one) && (includesAll(object, one.object) || includesAll(one.object, object)),
-      );
+    for (const words of [object, withoutQualifier(object)])
+      if (tasks.length === 0)
+        tasks = forward.filter(
+          (one) =>
+            isOpposite(one) && (includesAll(words, one.object) || includesAll(one.object, words)),
+        );
     for (const task of tasks) pairs.set(task.name, [...(pairs.get(task.name) ?? []), name]);
   }
   return pairs;

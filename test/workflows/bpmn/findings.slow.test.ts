@@ -90,7 +90,17 @@ test.each([
   ['n > 5', 'n &lt;= 5', []],
   ['kind == "a"', 'kind == "b"', ['note missing-default: t']],
   ['n > 5', 'n &lt; 9', ['error missing-join: c']],
-  ['ok', '!ok or late', ['error missing-join: c', 'note missing-default: t']],
+  ['ok', '!ok or late', ['warning missing-join: c']],
+  [
+    'order.isApproved()',
+    'order.isRejected()',
+    ['note missing-default: t', 'warning missing-join: c'],
+  ],
+  ['kind.equals("a")', '"b".equals(kind)', ['note missing-default: t']],
+  ['who != null and !who.equals("")', 'empty who', []],
+  ['balance >= price', 'price > balance', []],
+  ['n &lt;= 5', '5 &lt;= n and n &lt; 9', ['error missing-join: c', 'note missing-default: t']],
+  ['if n > 0 then true else false', 'not(n > 0)', []],
 ])('flows out of a task with the conditions %s and %s', async (one, other, expected) => {
   const text = processOf(
     tasks('t', 'a', 'b', 'c'),
@@ -400,4 +410,9 @@ test.runIf(hasSharedData('workflows/public'))('a trip saga cancels what was book
   );
   expect([findings, isComplete]).toEqual([[], true]);
   expect([...undoing.values()]).toEqual(['CancelCar', 'CancelHotel', 'CancelFlight']);
+});
+
+test('a task in the normal flow that is marked for compensation is only a warning, since engines run it', async () => {
+  const text = processOf(node('task', 'a', '', 'isForCompensation="true"'), flows('s>a>e'));
+  expect(await found(text)).toEqual(['warning disconnected: a']);
 });

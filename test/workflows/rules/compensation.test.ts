@@ -137,3 +137,16 @@ test('of several temporary resources, the one that no task deletes is reported',
     [],
   ]);
 });
+
+test('a name that says when a task runs still pairs it with what it reverses', () => {
+  const errors = errorsIn(
+    machine({
+      AcquireGroupLock: task('Attach'),
+      Attach: task('ReleaseLockBeforeRetry'),
+      ReleaseLockBeforeRetry: task(null),
+    }),
+  );
+  expect(errors.map(({ rule, states }) => [rule, states[0]])).toEqual([
+    ['missing-compensation', 'Attach'],
+  ]);
+});
