@@ -12,6 +12,7 @@ import { blocksOf, commandsOf, readersFolder, root, runProgram } from './pages.t
 import { stateDiagram } from './state-diagram.ts';
 
 const page = 'docs/composition.md';
+const readme = 'src/patterns/composition/README.md';
 const folder = readersFolder();
 afterAll(() => folder.remove());
 
@@ -47,17 +48,17 @@ test('the diagram matches the machines', () => {
   expectGenerated(page, 'chart', items.join('\n'));
 });
 
-test.skipIf(!isFull)("the page lists the checker's verdicts", () => {
+test.skipIf(!isFull)("the README lists the checker's verdicts", () => {
   const table = checksOf(compositionSystem as AnySystem, [
     { parameters: {}, scope: { loss: false, duplication: false } },
     { parameters: { items: 2 }, scope: { loss: false, duplication: false } },
     { parameters: {}, scope: { duplication: false } },
     { parameters: { items: 0 }, scope: { loss: false, duplication: false } },
   ]);
-  expectGenerated(page, 'checks', table);
+  expectGenerated(readme, 'checks', table);
 });
 
-test('the page lists the outcome of each scenario', () => {
+test('the README lists the outcome of each scenario', () => {
   const rows = Object.entries(compositionSystem.scenarios ?? {}).map(
     ([scenario, { description }]) => {
       const { metrics, outcome, reason } = run(compositionSystem, { seed: 1, scenario });
@@ -75,5 +76,5 @@ test('the page lists the outcome of each scenario', () => {
     },
   );
   const head = ['scenario', 'what happens', 'orders', 'returned', 'failed', 'calls cancelled'];
-  expectGenerated(page, 'scenarios', markdownTable([...head, 'mean time', 'outcome'], rows));
+  expectGenerated(readme, 'scenarios', markdownTable([...head, 'mean time', 'outcome'], rows));
 });

@@ -14,6 +14,7 @@ import { expectGenerated, markdownTable } from './generated.ts';
 import { blocksOf, commandsOf, readersFolder, runProgram } from './pages.ts';
 
 const page = 'docs/orchestrators.md';
+const readme = 'src/patterns/orchestrators/README.md';
 const folder = readersFolder();
 afterAll(() => folder.remove());
 
@@ -31,7 +32,7 @@ test.each(commandsOf(page))('%s', async (line) => {
   expect({ code, printed }).toMatchObject({ code: 0 });
 });
 
-test("the page lists the checker's verdicts on the orchestrator", () => {
+test("the README lists the checker's verdicts on the orchestrator", () => {
   const table = checksOf(centralOrchestrator as AnySystem, [
     { parameters: {}, scope: { crashes: 1 } },
     { parameters: {}, scope: { crashes: 0, loss: true, duplication: true } },
@@ -39,7 +40,7 @@ test("the page lists the checker's verdicts on the orchestrator", () => {
     { parameters: {}, scope: { crashes: 1, lostForces: 1 } },
     { parameters: { effects: 'every' }, scope: { crashes: 0, duplication: true } },
   ]);
-  expectGenerated(page, 'orchestrator-checks', table);
+  expectGenerated(readme, 'orchestrator-checks', table);
 });
 
 /** The longest gap between two responses that ends after the given time. */
@@ -53,7 +54,7 @@ function silenceIn(trace: ReturnType<typeof run>['trace'], afterMs = 0): number 
   return Math.max(...gaps);
 }
 
-test('the page says what the loss of the orchestrator stops', () => {
+test('the README says what the loss of the orchestrator stops', () => {
   const systems = [centralOrchestrator, centralOrchestratorWithoutKeys] as readonly AnySystem[];
   const rows = systems.flatMap((system) =>
     Object.entries(system.scenarios ?? {}).map(([scenario, { description }]) => {
@@ -74,7 +75,7 @@ test('the page says what the loss of the orchestrator stops', () => {
   );
   const times = ['mean time', 'slowest', 'silence', 'bookings an order'];
   const head = ['scenario', 'what happens', 'orders', 'returned', ...times];
-  expectGenerated(page, 'orchestrator-scenarios', markdownTable(head, rows));
+  expectGenerated(readme, 'orchestrator-scenarios', markdownTable(head, rows));
 });
 
 test("the page lists the checker's verdicts on replication by atomic commit", () => {

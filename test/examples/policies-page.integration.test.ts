@@ -153,7 +153,7 @@ test('the page says what rejections mean for others', () => {
   expectGenerated(page, 'rejections', markdownTable(head, rows));
 });
 
-test('the page has the settings of other libraries', () => {
+test('the README has the settings of other libraries', () => {
   const valueAt = (library: string, path: string) =>
     path.split('.').reduce<unknown>(
       (value, name) => (value as Record<string, unknown> | undefined)?.[name],
@@ -176,5 +176,5 @@ test('the page has the settings of other libraries', () => {
     );
     return markdownTable([library, `\`presets.${library}\``], rows);
   });
-  expectGenerated(page, 'presets', tables.join('\n'));
+  expectGenerated(readme, 'presets', tables.join('\n'));
 });
