@@ -16,7 +16,7 @@ export function costsTable(
     expect([sent, forced]).toEqual(formula(participants));
     return [participants, sent, forced, unforced, `${metrics.operations.latency.maxMs} ms`];
   });
-  const head = ['participants', 'messages', 'forced writes', 'unforced', 'answer to the client'];
+  const head = ['participants', 'messages', 'forced writes', 'unforced', 'client response time'];
   return markdownTable(head, rows);
 }
 

@@ -42,7 +42,7 @@ test('counts what a chosen value costs', () => {
       ];
     }),
   );
-  const head = ['n', 'placement', 'asked', 'who learns', 'messages', 'forced writes', 'answer'];
+  const head = ['n', 'placement', 'sent to', 'who learns', 'messages', 'forced writes', 'latency'];
   expectGenerated(page, 'costs', markdownTable(head, rows));
 });
 

@@ -49,6 +49,6 @@ test('the page lists the outcome of each scenario', () => {
     const counts = [arrived, returned, errors, attempts];
     return [`\`${scenario}\``, description, ...counts, `${latency.maxMs} ms`, ending];
   });
-  const head = ['scenario', 'what happens', 'calls', 'answered', 'failed', 'attempts'];
+  const head = ['scenario', 'what happens', 'calls', 'returned', 'failed', 'attempts'];
   expectGenerated(page, 'scenarios', markdownTable([...head, 'slowest', 'how it ends'], rows));
 });
