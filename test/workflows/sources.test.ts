@@ -46,7 +46,7 @@ test.each(['\n', '\r\n'])(
 
 test('a quote that is never closed is still rejected with its line', () => {
   expect(() => readWorkflow(template.replace("[a]'", '[a]'), 'template.yaml')).toThrow(
-    /Missing closing 'quote, at line 19/,
+    /Missing closing 'quote, at line 24/,
   );
 });
 
