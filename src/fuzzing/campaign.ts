@@ -53,6 +53,11 @@ export interface FuzzResult {
   readonly seed: Seed;
   /** The number of runs made. */
   readonly runs: number;
+  /**
+   * How many of the runs were cut short without a violation, because duplicated messages multiplied exponentially. The
+   * rest of their time was not checked.
+   */
+  readonly truncatedRuns: number;
   /** The number of runs per strategy. Strategies without runs are omitted. */
   readonly strategies: Readonly<Partial<Record<StrategyName, number>>>;
   /** `unknown` if fuzzing was stopped early and no run violated a property. */
@@ -93,6 +98,7 @@ export class Campaign {
   #coverage: Coverage;
   #planned = 0;
   #runs = 0;
+  #truncatedRuns = 0;
   /** The number of planned runs that batches skipped because of their step limit. */
   #skipped = 0;
   #steps = 0;
@@ -166,6 +172,7 @@ export class Campaign {
       this.#violations.push({ ...shrunk, strategy: batch.strategy, foundInRun, inRuns: 1 });
     }
     this.#runs += result.runs;
+    this.#truncatedRuns += result.truncatedRuns;
     if (result.steps >= (batch.maxSteps ?? Infinity)) this.#skipped += batch.runs - result.runs;
     this.#steps += result.steps;
     this.#strategies[batch.strategy] = (this.#strategies[batch.strategy] ?? 0) + result.runs;
@@ -193,6 +200,7 @@ export class Campaign {
       parameters: this.#situation.instance.parameters,
       seed: this.#seed,
       runs: this.#runs,
+      truncatedRuns: this.#truncatedRuns,
       strategies: { ...this.#strategies },
       verdict: violations.length > 0 ? 'violated' : isDone ? 'holds' : 'unknown',
       properties: this.#verdicts.verdicts(isDone),

@@ -47,6 +47,7 @@ export interface Batch {
 /** The result of a batch, as plain data that can be sent between threads. */
 export interface BatchResult {
   readonly runs: number;
+  readonly truncatedRuns: number;
   readonly steps: number;
   readonly properties: readonly PropertyVerdict[];
   readonly coverage: Coverage;
@@ -170,16 +171,25 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
     const merged = mergeVerdicts(propertiesAndLemmas(system));
     const failures: (Failure & { readonly index: number })[] = [];
     let runs = 0;
+    let truncatedRuns = 0;
     let steps = 0;
     for (const result of strategy(batch.seed, batch.runs, coverage)) {
       if (result.failure !== undefined) failures.push({ ...result.failure, index: runs });
       runs++;
+      if (result.isTruncated) truncatedRuns++;
       steps += result.steps;
       merged.add(result.properties);
       const hasFailed = failures.length > 0;
       if (hasFailed && steps >= (batch.stepsIfFailed ?? Infinity)) break;
       if (shouldStop?.(hasFailed) || steps >= (batch.maxSteps ?? Infinity)) break;
     }
-    return { runs, steps, properties: merged.verdicts(), coverage: coverage.coverage(), failures };
+    return {
+      runs,
+      truncatedRuns,
+      steps,
+      properties: merged.verdicts(),
+      coverage: coverage.coverage(),
+      failures,
+    };
   };
 }

@@ -27,6 +27,8 @@ export interface RunResult {
   readonly steps: number;
   readonly properties: readonly PropertyVerdict[];
   readonly failure: Failure | undefined;
+  /** Whether a message storm ended the run before its horizon and before any violation. Never true for a walk. */
+  readonly isTruncated?: boolean;
 }
 
 /** Executes the runs of one batch, deterministically for a given seed. */

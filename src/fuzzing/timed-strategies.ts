@@ -45,10 +45,11 @@ export function nemesisStrategy(system: AnySystem, options: ScenarioOptions): St
 }
 
 function runWithCoverage(coverage: CoverageRecorder, run: () => Attempt): RunResult {
-  const { generated, done, broken } = coverage.watched(run);
+  const { generated, done, broken, isStorm = false } = coverage.watched(run);
   return {
     steps: coverage.add(done?.trace ?? []),
     properties: done?.properties ?? [],
     failure: broken.length === 0 ? undefined : { broken, generated },
+    isTruncated: isStorm && broken.length === 0,
   };
 }

@@ -5,7 +5,12 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { readersFolder, root as repository } from '../examples/pages.ts';
 import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts';
 
-const folder = folderWith({ 'broken.ts': modules.broken, 'counter.mjs': modules.counter });
+const folder = folderWith({
+  'broken.ts': modules.broken,
+  'counter.mjs': modules.counter,
+  'echo.mjs': modules.echo,
+  'duplication.json': JSON.stringify([{ fault: 'duplication', probability: 0.5, atMs: 0 }]),
+});
 afterAll(() => folder.remove());
 
 interface Document {
@@ -27,11 +32,12 @@ describe('fuzz --json', () => {
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const document = JSON.parse(out) as Record<string, unknown>;
     const contract = ['version', 'system', 'runs', 'verdict', 'violations', 'coverage'];
-    const more = ['scenario', 'parameters', 'seed', 'properties', 'strategies'];
+    const more = ['scenario', 'parameters', 'seed', 'properties', 'strategies', 'truncatedRuns'];
     expect(Object.keys(document).sort()).toEqual([...contract, ...more].sort());
     expect(document).toMatchObject({
       system: 'two-phase-commit',
       runs: 20,
+      truncatedRuns: 0,
       verdict: 'holds',
       violations: [],
       seed: 1,
@@ -64,6 +70,27 @@ describe('fuzz', () => {
     expect(out).toContain('holds: not violated in these 20 runs');
     expect(out).toContain('Never reached:');
     expect(out).toMatch(/participant +6 of 7/);
+    expect(out).not.toContain('cut short');
+  });
+
+  test('says how many runs were cut short, why, and what was not checked', async () => {
+    const { code, out } = await counterpoint(
+      splitArguments('fuzz echo.mjs --runs 2 --faults duplication.json'),
+      { cwd: folder.path },
+    );
+    expect(code).toBe(0);
+    expect(out.replaceAll(/\s+/g, ' ')).toContain(
+      'Cut short: 2 of 2 runs, because duplicated messages multiplied exponentially; the rest of their time was not checked.',
+    );
+  });
+
+  test('adds up the truncated runs of all batches and threads', async () => {
+    // A batch has 10 runs.
+    const { out } = await counterpoint(
+      splitArguments('fuzz echo.mjs --runs 11 --faults duplication.json --json --workers 2'),
+      { cwd: folder.path, hasThreads: true },
+    );
+    expect(JSON.parse(out)).toMatchObject({ runs: 11, truncatedRuns: 11 });
   });
 
   test('reports a violation with its file and replay command, also on a narrow terminal', async () => {

@@ -103,6 +103,22 @@ export const modules = {
     const holds = (view) => view.nobody.knows.this;
     export const system = variant(twoPhaseCommit, 'thrower', { properties: [invariant('wrong', holds)] });
   `,
+  /** Returns every message, so that duplicates multiply. */
+  echo: `
+    import { defineProcess, defineSystem, invariant, send } from ${source('index.ts')};
+    import { createMachine, emit } from ${JSON.stringify(import.meta.resolve('xstate'))};
+    const echoTo = (peer) => {
+      const ping = emit(send(peer, { type: 'PING' }));
+      return defineProcess({ machine: createMachine({ entry: ping, on: { PING: { actions: ping } } }) });
+    };
+    export const system = defineSystem({
+      name: 'echo',
+      nodes: () => ({ left: echoTo('right'), right: echoTo('left') }),
+      network: { duplication: true },
+      settled: () => true,
+      properties: [invariant('always', () => true)],
+    });
+  `,
   /** Sends the same message twice, and both matter. */
   twice: `
     import { defineProcess, defineSystem, send } from ${source('index.ts')};

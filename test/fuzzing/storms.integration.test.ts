@@ -64,16 +64,26 @@ test('a storm that has settled runs on, to a violation that comes later', () => 
   expect([done.verdict, stormAtMs]).toEqual(['violated', undefined]);
 });
 
+const multiplying = defineSystem({
+  ...systemOf(true, 5000),
+  network: { duplication: true },
+  settled: () => true,
+});
+const duplication = [{ fault: 'duplication', probability: 0.5, atMs: 0 }] as const;
+
 test('traffic that duplicates multiply ends early, although the run has settled', () => {
-  const system = defineSystem({
-    ...systemOf(true, 5000),
-    network: { duplication: true },
-    settled: () => true,
-  });
-  const faults = [{ fault: 'duplication', probability: 0.5, atMs: 0 }] as const;
-  const { done, stormAtMs } = runUntilStorm(system, { seed: 1, faults });
+  const { done, stormAtMs } = runUntilStorm(multiplying, { seed: 1, faults: duplication });
   expect([done.verdict, done.virtualMs]).toEqual(['holds', stormAtMs]);
   expect(done.metrics.messages.sent).toBeLessThan(40_000);
+});
+
+test('fuzz counts the runs that were cut short without a violation, and no others', () => {
+  const truncated = fuzz(multiplying, { runs: 2, faults: duplication });
+  expect(truncated).toMatchObject({ verdict: 'holds', runs: 2, truncatedRuns: 2 });
+  const complete = fuzz(multiplying, { runs: 2, faults: [] });
+  expect(complete).toMatchObject({ verdict: 'holds', runs: 2, truncatedRuns: 0 });
+  const stuck = fuzz(systemOf(true, 50), { runs: 1, faults: [] });
+  expect(stuck).toMatchObject({ verdict: 'violated', runs: 1, truncatedRuns: 0 });
 });
 
 test('a broadcast that grows exponentially and then ends runs on, to a violation that comes later', () => {

@@ -31,6 +31,7 @@ export function fuzzJson(result: FuzzResult, violations: readonly SavedViolation
     parameters,
     seed,
     runs,
+    truncatedRuns: result.truncatedRuns,
     strategies: result.strategies,
     verdict,
     properties,
@@ -76,6 +77,7 @@ export function fuzzText(
     `${paint('dim', command, hasColour)}\n\n`,
     wrapText(`${system}${scenarioNote}, seed ${seed}${set === '' ? '' : `, ${set}`}`, width, 0, 2),
     wrapText(paintVerdict(result.verdict, describeVerdict(result), hasColour), width),
+    ...truncationText(result, width),
     ...strategiesText(result, width),
     '\n',
     propertyTable(result.properties, io),
@@ -84,6 +86,16 @@ export function fuzzText(
     '\n',
     ...coverageText(result, io),
   ].join('');
+}
+
+function truncationText({ truncatedRuns, runs }: FuzzResult, width: number): readonly string[] {
+  if (truncatedRuns === 0) return [];
+  return [
+    wrapText(
+      `Cut short: ${formatCount(truncatedRuns)} of ${pluralize(runs, 'run')}, because duplicated messages multiplied exponentially; the rest of ${truncatedRuns === 1 ? 'its' : 'their'} time was not checked.`,
+      width,
+    ),
+  ];
 }
 
 function strategiesText({ strategies }: FuzzResult, width: number): readonly string[] {
