@@ -1,24 +1,16 @@
 /**
- * A client of the key-value store on Multi-Paxos. It runs one operation at a time, and retries at the next server after
- * a timeout. Requests are numbered, and with a session each is executed exactly once.
+ * The client of the key-value store on Multi-Paxos: the messages and states of the shared client. Every operation is a
+ * command of the log, and so is the registration.
  */
-import { and, assign, emit, setup } from 'xstate';
+import { and, emit, setup } from 'xstate';
 import { canonical } from '../../../model/data/plain-data.ts';
+import { type Address, type Effect, mark, type Received } from '../../../model/machine/effects.ts';
+import type { IncarnationRecord } from '../incarnations.ts';
 import {
-  type Address,
-  type Effect,
-  mark,
-  type Received,
-  send,
-} from '../../../model/machine/effects.ts';
-import { type IncarnationRecord, serialBefore } from '../incarnations.ts';
-import {
-  nextServer,
   type SessionContext,
   type SessionInput,
-  sessionActions,
-  sessionGuards,
-} from '../key-value-store/client-session.ts';
+  sessionClient,
+} from '../key-value-store/client.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
 import type { SessionCommand, SessionlessCommand } from '../key-value-store/sessions.ts';
 import type { Message } from './messages.ts';
@@ -50,7 +42,34 @@ function nextCommand({
   return { type: 'command', session, serial, command };
 }
 
+const shared = sessionClient(
+  {
+    serverField: 'target',
+    response: 'REPLY',
+    isResponse: 'isAnswer',
+    redirect: 'REDIRECT',
+    isRedirect: 'isNews',
+    followRedirect: 'follow',
+    timeout: 'retry',
+    tryNextServer: 'tryNext',
+  },
+  {
+    operationOf: (event: Event) =>
+      event.type === 'PUT' || event.type === 'APPEND' || event.type === 'GET' ? event : null,
+    requestOf: (context: StoreClientContext): Message => ({
+      type: 'REQUEST',
+      command: nextCommand(context),
+    }),
+  },
+);
+
 const onOperation = { target: 'asking', actions: ['open', 'markProposed'] } as const;
+const onRegistered = {
+  guard: and(['isAnswer', 'needsSession']),
+  target: 'asking',
+  reenter: true,
+  actions: ['keepSession', 'markProposed'],
+} as const;
 
 export const storeClient = setup({
   types: {
@@ -63,64 +82,25 @@ export const storeClient = setup({
     /** Commands carry serial numbers, so a response to another command is stale. */
     isAnswer: ({ context, event }) =>
       event.type === 'REPLY' && canonical(event.command) === canonical(nextCommand(context)),
-    ...sessionGuards,
+    ...shared.guards,
     isNews: ({ context, event }) =>
       event.type === 'REDIRECT' && event.from === context.target && event.leader !== event.from,
   },
   actions: {
-    ...sessionActions,
-    open: assign({
-      serial: ({ context }) => context.serial + 1,
-      asked: ({ event }) =>
-        event.type === 'PUT' || event.type === 'APPEND' || event.type === 'GET' ? event : null,
-    }),
+    ...shared.actions,
     markProposed: emit(({ context }) => mark('proposed', { command: nextCommand(context) })),
-    request: emit(({ context }) =>
-      send(context.target, { type: 'REQUEST', command: nextCommand(context) }),
-    ),
-    follow: assign({
-      target: ({ context, event }) => (event.type === 'REDIRECT' ? event.leader : context.target),
-    }),
-    tryNext: assign({
-      target: ({ context: { servers, target } }) => nextServer(servers, target),
-    }),
   },
   delays: { retry: 200 },
 }).createMachine({
   id: 'store-client',
-  context: ({ input }) => ({
-    ...input,
-    target: input.servers[0] as Address,
-    serial: serialBefore(input.life ?? 1),
-    session: null,
-    asked: null,
-  }),
+  context: shared.context,
   entry: 'recordLife',
   initial: 'idle',
   states: {
     idle: { on: { PUT: onOperation, APPEND: onOperation, GET: onOperation } },
-    asking: {
+    asking: shared.retrying('asking', {
       entry: 'request',
-      on: {
-        REPLY: [
-          {
-            guard: and(['isAnswer', 'needsSession']),
-            target: 'asking',
-            reenter: true,
-            actions: ['keepSession', 'markProposed'],
-          },
-          {
-            guard: and(['isAnswer', 'isOfUnknownSession']),
-            target: 'idle',
-            actions: ['markUnknown', 'forgetSession', 'close'],
-          },
-          { guard: 'isAnswer', target: 'idle', actions: ['markReturned', 'close'] },
-        ],
-        REDIRECT: { guard: 'isNews', target: 'asking', reenter: true, actions: 'follow' },
-      },
-      after: {
-        retry: { target: 'asking', reenter: true, actions: ['markRetried', 'tryNext'] },
-      },
-    },
+      onResponse: [onRegistered, ...shared.onResult],
+    }),
   },
 });

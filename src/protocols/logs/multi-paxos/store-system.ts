@@ -5,7 +5,6 @@ import { defineProcess, replicate } from '../../../model/machine/process.ts';
 import { defineSystem } from '../../../model/system/system.ts';
 import type { View } from '../../../model/system/view.ts';
 import { withIncarnations } from '../incarnations.ts';
-import { storeParameters } from '../key-value-store/client-session.ts';
 import { keyValueStore, storeOperations } from '../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -13,6 +12,11 @@ import {
   storeLinearizable,
 } from '../key-value-store/properties.ts';
 import { withoutSessions, withSessions } from '../key-value-store/sessions.ts';
+import {
+  fuzzedStoreParameters,
+  storeFaultModel,
+  storeParameters,
+} from '../key-value-store/system.ts';
 import {
   multiPaxosProperties,
   multiPaxosServers,
@@ -74,19 +78,15 @@ export const kvMultiPaxos = defineSystem({
       ),
     };
   },
-  network: { order: 'unordered', loss: true, duplication: true },
+  ...storeFaultModel,
   timing: 'asynchronous',
-  scope: { crashes: 1, failedWrites: 1, duplication: false },
   observe: observer,
   properties: [...multiPaxosProperties, acknowledgedWritesKept(disksOf), storeLinearizable],
   lemmas: multiPaxosLemmas,
   settled,
   blocked,
   scenarios: storeScenarios,
-  fuzz: {
-    parameters: { servers: [4, 5], clients: [3], operations: [12, 20], sessionsKept: [1] },
-    order: 'any',
-  },
+  fuzz: { parameters: { servers: [4, 5], ...fuzzedStoreParameters }, order: 'any' },
   primaries: ({ all }) => all.filter((one) => one.in('serving.leading')).map(({ node }) => node),
   display: multiPaxosDisplay,
 });

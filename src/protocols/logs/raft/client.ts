@@ -1,19 +1,13 @@
-/**
- * A Raft client. It sends each request to the server that it believes to be the leader, follows redirects, and retries
- * at the next server after a timeout. With a session (dissertation 6.3) a retried command is executed exactly once;
- * without one, at least once.
- */
-import { and, assign, emit, setup } from 'xstate';
+/** The Raft client: the messages and states of the shared client. Only a command needs a session. */
+import { and, emit, setup } from 'xstate';
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import { type Address, type Effect, type Received, send } from '../../../model/machine/effects.ts';
-import { type IncarnationRecord, serialBefore } from '../incarnations.ts';
+import type { IncarnationRecord } from '../incarnations.ts';
 import {
-  nextServer,
   type SessionContext,
   type SessionInput,
-  sessionActions,
-  sessionGuards,
-} from '../key-value-store/client-session.ts';
+  sessionClient,
+} from '../key-value-store/client.ts';
 import { type StoreOperation, storeCommand } from '../key-value-store/key-value.ts';
 import type { ClientMessage, Order } from './messages.ts';
 
@@ -52,11 +46,33 @@ function operationOf(event: Event): ClientOperation | null {
   }
 }
 
+function requestOf({ serial, session, asked }: ClientContext): ClientMessage {
+  if (asked?.type === 'QUERY') return { type: 'Read', serial, query: asked.query };
+  if (asked?.type === 'ADMINISTER') return { type: 'Order', serial, order: asked.order };
+  const command = asked?.command ?? null;
+  const numbered = { type: 'command', session, serial, command };
+  return { type: 'Request', serial, command: session === null ? command : numbered };
+}
+
+const shared = sessionClient(
+  {
+    serverField: 'server',
+    response: 'Response',
+    isResponse: 'isOfOpenRequest',
+    redirect: 'Redirect',
+    isRedirect: and(['isOfOpenRequest', 'knowsLeader']),
+    followRedirect: 'turnToLeader',
+    timeout: 'patience',
+    tryNextServer: 'turnToNext',
+  },
+  { operationOf, requestOf },
+);
+
 const onCommand = [
-  { guard: 'needsSession', target: 'registering', actions: ['open', 'register'] },
-  { target: 'waiting', actions: ['open', 'request'] },
+  { guard: 'needsSession', target: 'registering', actions: 'open' },
+  { target: 'waiting', actions: 'open' },
 ] as const;
-const onQuery = { target: 'waiting', actions: ['open', 'request'] } as const;
+const onQuery = { target: 'waiting', actions: 'open' } as const;
 
 export const client = setup({
   types: {
@@ -66,50 +82,20 @@ export const client = setup({
     emitted: {} as Effect<ClientMessage, IncarnationRecord>,
   },
   guards: {
-    ...sessionGuards,
+    ...shared.guards,
     isOfOpenRequest: ({ context, event }) => 'serial' in event && event.serial === context.serial,
     knowsLeader: ({ event }) => event.type === 'Redirect' && event.leader !== null,
   },
   actions: {
-    ...sessionActions,
-    open: assign({
-      serial: ({ context }) => context.serial + 1,
-      asked: ({ event }) => operationOf(event),
-    }),
+    ...shared.actions,
     register: emit(({ context: { server, serial } }) =>
       send(server, { type: 'Request', serial, command: { type: 'register' } }),
     ),
-    request: emit(({ context: { server, serial, session, asked } }) => {
-      if (asked?.type === 'QUERY')
-        return send(server, { type: 'Read', serial, query: asked.query });
-      if (asked?.type === 'ADMINISTER')
-        return send(server, { type: 'Order', serial, order: asked.order });
-      const command = asked?.command ?? null;
-      const numbered = { type: 'command', session, serial, command };
-      return send(server, {
-        type: 'Request',
-        serial,
-        command: session === null ? command : numbered,
-      });
-    }),
-    turnToLeader: assign({
-      server: ({ context, event }) =>
-        event.type === 'Redirect' && event.leader !== null ? event.leader : context.server,
-    }),
-    turnToNext: assign({
-      server: ({ context: { server, servers } }) => nextServer(servers, server),
-    }),
   },
   delays: { patience: 300 },
 }).createMachine({
   id: 'client',
-  context: ({ input }) => ({
-    ...input,
-    server: input.servers[0] as Address,
-    serial: serialBefore(input.life ?? 1),
-    session: null,
-    asked: null,
-  }),
+  context: shared.context,
   entry: 'recordLife',
   initial: 'idle',
   states: {
@@ -123,53 +109,10 @@ export const client = setup({
         ADMINISTER: onQuery,
       },
     },
-    registering: {
-      on: {
-        Response: {
-          guard: 'isOfOpenRequest',
-          target: 'waiting',
-          actions: ['keepSession', 'request'],
-        },
-        Redirect: {
-          guard: and(['isOfOpenRequest', 'knowsLeader']),
-          target: 'registering',
-          reenter: true,
-          actions: ['turnToLeader', 'register'],
-        },
-      },
-      after: {
-        patience: {
-          target: 'registering',
-          reenter: true,
-          actions: ['markRetried', 'turnToNext', 'register'],
-        },
-      },
-    },
-    waiting: {
-      on: {
-        Response: [
-          {
-            guard: and(['isOfOpenRequest', 'isOfUnknownSession']),
-            target: 'idle',
-            actions: ['markUnknown', 'forgetSession', 'close'],
-          },
-          { guard: 'isOfOpenRequest', target: 'idle', actions: ['markReturned', 'close'] },
-        ],
-        Redirect: {
-          guard: and(['isOfOpenRequest', 'knowsLeader']),
-          target: 'waiting',
-          reenter: true,
-          actions: ['turnToLeader', 'request'],
-        },
-      },
-      /** The leader is down, or no leader is known yet. */
-      after: {
-        patience: {
-          target: 'waiting',
-          reenter: true,
-          actions: ['markRetried', 'turnToNext', 'request'],
-        },
-      },
-    },
+    registering: shared.retrying('registering', {
+      entry: 'register',
+      onResponse: { guard: 'isOfOpenRequest', target: 'waiting', actions: 'keepSession' },
+    }),
+    waiting: shared.retrying('waiting', { entry: 'request', onResponse: shared.onResult }),
   },
 });

@@ -6,7 +6,6 @@ import { defineProcess, replicate } from '../../../../model/machine/process.ts';
 import { defineSystem } from '../../../../model/system/system.ts';
 import type { View } from '../../../../model/system/view.ts';
 import { withIncarnations } from '../../incarnations.ts';
-import { storeParameters } from '../../key-value-store/client-session.ts';
 import { keyValueStore, storeOperations } from '../../key-value-store/key-value.ts';
 import {
   acknowledgedWritesKept,
@@ -14,6 +13,11 @@ import {
   storeLinearizable,
 } from '../../key-value-store/properties.ts';
 import { withSessions } from '../../key-value-store/sessions.ts';
+import {
+  fuzzedStoreParameters,
+  storeFaultModel,
+  storeParameters,
+} from '../../key-value-store/system.ts';
 import { client } from '../client.ts';
 import {
   clusterParameters,
@@ -92,8 +96,7 @@ export const kvRaft = defineSystem({
       ),
     };
   },
-  network: { order: 'unordered', loss: true, duplication: true },
-  scope: { crashes: 1, failedWrites: 1, duplication: false },
+  ...storeFaultModel,
   observe: observer,
   properties: [...raftProperties, acknowledgedWritesKept(disksOf), storeLinearizable],
   lemmas: storeLemmas,
@@ -101,13 +104,7 @@ export const kvRaft = defineSystem({
   blocked,
   scenarios: storeScenarios,
   fuzz: {
-    parameters: {
-      ...fuzzedClusterParameters,
-      clients: [3],
-      operations: [12, 20],
-      sessionsKept: [1],
-      transfers: [true],
-    },
+    parameters: { ...fuzzedClusterParameters, ...fuzzedStoreParameters, transfers: [true] },
     order: 'any',
   },
   primaries: ({ all }) => all.filter((one) => one.in('leader')).map(({ node }) => node),
