@@ -23,6 +23,7 @@ export type {
 } from './metrics/metrics.ts';
 export {
   defaultSettings,
+  /** @deprecated Use `defaultSettings`. */
   defaultSettings as defaultWeather,
   type Outcome,
   type Run,

@@ -125,7 +125,7 @@ export function classifyRunEnd(
 function recentDisturbance(instance: Instance, run: RunEnd): string | undefined {
   const undisturbedMs = (run.now - run.disturbedAt) / 1000;
   if (run.isOver || undisturbedMs >= quietMs(instance)) return undefined;
-  return `${describeHorizon(run)}, only ${undisturbedMs} ms after the last fault or operation; a later horizon would tell`;
+  return `${describeHorizon(run)}, only ${undisturbedMs} ms after the last fault or operation; a later horizon would decide it`;
 }
 
 /** Describes the unfinished work of a system that defines no `settled`. */
@@ -140,7 +140,7 @@ function describeUnfinishedWork(
   const openCount = operations.arrived - ended;
   // Count pending operations only if some operation has ended: otherwise the machines may not emit end marks at all.
   if (ended > 0 && openCount > 0)
-    return `${endText}, and ${openCount} operation${openCount === 1 ? ' has' : 's have'} no answer`;
+    return `${endText}, and ${openCount} operation${openCount === 1 ? ' has' : 's have'} no response`;
   const goals = (instance.properties as readonly Property[]).filter(
     (one) => one.kind === 'alwaysPossible',
   );

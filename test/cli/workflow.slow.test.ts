@@ -44,7 +44,7 @@ describe('a module with compositions', () => {
     );
     expect(code).toBe(1);
     expect(out).toMatch(
-      /pay stays done, or may be done: free would undo it\.\n.*1\. reserve succeeds/,
+      /pay may have taken effect and is not compensated: free would undo it\.\n.*1\. reserve succeeds/,
     );
     expect(out).toContain('free undoes pay');
     expect(readFileSync(folder.file('order.svg'), 'utf8')).toContain('<svg');

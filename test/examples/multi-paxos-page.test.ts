@@ -56,7 +56,7 @@ test('counts what a slot and a leader change cost, as the papers do (paxos-costs
     'servers',
     'messages of a slot',
     'forced writes',
-    'answer to the client',
+    'response to the client',
     'messages of a leader change',
     'forced writes',
   ];

@@ -40,7 +40,7 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
         : `${violations.map(({ name }) => name).join(', ')} violated`;
     return [`\`${scenario}\``, description, view.number, invoked, returned, outcomeText];
   });
-  const head = ['scenario', 'what happens', 'views', 'asked', 'answered', 'how it ends'];
+  const head = ['scenario', 'what happens', 'views', 'requests', 'responses', 'how it ends'];
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 

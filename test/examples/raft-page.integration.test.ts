@@ -65,7 +65,7 @@ test('counts what a command costs: 2(n - 1) messages and n forces (raft-costs.js
     expect([messages, forced]).toEqual([2 * (servers - 1), servers]);
     return [servers, messages, forced, `${result?.operations.latency.maxMs} ms`];
   });
-  const head = ['servers', 'messages', 'forced writes', 'answer to the client'];
+  const head = ['servers', 'messages', 'forced writes', 'response to the client'];
   expectGenerated(page, 'costs', markdownTable(head, rows));
 });
 
@@ -78,7 +78,7 @@ test('lists the outcome of each store scenario: linearizable, and every request 
       return [`\`${scenario}\``, description, invoked, returned, attempts];
     },
   );
-  const head = ['scenario', 'what happens', 'operations', 'answered', 'attempts'];
+  const head = ['scenario', 'what happens', 'operations', 'responses', 'attempts'];
   expectGenerated(page, 'store scenarios', markdownTable(head, rows));
 });
 

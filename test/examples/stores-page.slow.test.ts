@@ -13,7 +13,7 @@ test('lists the outcome of each store scenario: linearizable, and every request 
       return [`\`${scenario}\``, description, invoked, returned, attempts];
     },
   );
-  const head = ['scenario', 'what happens', 'operations', 'answered', 'attempts'];
+  const head = ['scenario', 'what happens', 'operations', 'responses', 'attempts'];
   const page = 'src/protocols/logs/multi-paxos/README.md';
   expectGenerated(page, 'store scenarios', markdownTable(head, rows));
 });

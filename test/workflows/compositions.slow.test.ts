@@ -91,7 +91,7 @@ describe('a composition', () => {
     [
       'what was reserved stays reserved',
       sequence(task('reserve'), attempt(task('pay')).catch('late', task('release'))),
-      ['half done reserve: reserve does not answer in time'],
+      ['half done reserve: reserve times out'],
     ],
   ])('of which %s is told', (_, composition, expected) => {
     expect(findingsOf(composition)).toEqual(expected);

@@ -56,7 +56,7 @@ function blocked({ observed, all }: CompositionView): string | undefined {
   const calls = `${count} call${count === 1 ? '' : 's'}`;
   const isAnyDown = (all as readonly ProcessView[]).some(({ up }) => !up);
   if (isAnyDown) return `${calls} unanswered: a node is down`;
-  return `${calls} waiting for what was lost, and nobody asks again`;
+  return `${calls} waiting for a lost message, with no retry`;
 }
 
 export const compositionSystem = defineSystem({

@@ -201,7 +201,7 @@ export function blocked(view: IncidentView): string | undefined {
     /^shop\/[^/]+\/./.test(address),
   );
   const isInProgress = isBusy || hasTimer;
-  if (isInProgress || view.inFlight.length > 0) return `${requests} under way when the run ended`;
+  if (isInProgress || view.inFlight.length > 0) return `${requests} in progress when the run ended`;
   if (!hasPolicy(view, 'timeout')) return `${requests} lost, and no time-out says so`;
   if (view.faults.crashes > 0) return `${requests} lost with the shop, which keeps no log`;
   return undefined;

@@ -88,7 +88,7 @@ export function missingQuorum(view: View, coordination: string): string | undefi
     return 'an orchestrator is down or cut off, and two-phase commit needs all of them';
   return coordination === '3pc'
     ? 'an orchestrator is down or cut off, and after a total failure three-phase commit needs all of them'
-    : 'no majority of the orchestrators is up and hears each other';
+    : 'no majority of the orchestrators is up and connected';
 }
 
 /** A connected group of orchestrators that is large enough to make progress. */

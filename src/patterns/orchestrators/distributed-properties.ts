@@ -132,7 +132,7 @@ export function blocked(view: OrchestratorsView): string | undefined {
   if (leadingJournal(view) === undefined) return reachedBound(view, coordination);
   if (hasUnloggedRequest(view, coordination)) return undefined;
   const count = view.observed.open.size;
-  return `${count} order${count === 1 ? '' : 's'} lost on the way, and nobody asks again`;
+  return `${count} order${count === 1 ? '' : 's'} lost in transit, with no retry`;
 }
 
 /** The leader's node, for partitions that isolate it. */

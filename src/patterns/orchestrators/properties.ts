@@ -80,6 +80,6 @@ export function blocked(view: OrchestratorView): string | undefined {
   if (engineContextOf(view) === undefined)
     return `${ordersText} unanswered: the orchestrator is down`;
   const unfinished = unfinishedAtCentral(view, 'orchestrator/desk');
-  if (unfinished === undefined) return `${ordersText} lost on the way, and nobody asks again`;
+  if (unfinished === undefined) return `${ordersText} lost in transit, with no retry`;
   return unfinished.waitsFor && `${ordersText} unanswered: ${unfinished.waitsFor}`;
 }

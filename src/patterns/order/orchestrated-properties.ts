@@ -87,6 +87,6 @@ export function blocked(view: OrchestratedView): string | undefined {
     return unfinished.waitsFor && `${ordersText} open: ${unfinished.waitsFor}`;
   const missing = needsAllNodes(view);
   return missing === undefined
-    ? `${ordersText} lost on the way, and nobody asks again`
+    ? `${ordersText} lost in transit, with no retry`
     : `${ordersText} open: ${missing}`;
 }

@@ -77,6 +77,6 @@ export function blocked(view: OrderView): string | undefined {
     (process) => process.address.startsWith('shop/order/') || process.in('publishing'),
   );
   return isActive || view.inFlight.length > 0
-    ? `${ordersText} under way when the run ended`
+    ? `${ordersText} in progress when the run ended`
     : undefined;
 }

@@ -122,6 +122,6 @@ export function blocked(view: ServiceView): string | undefined {
   const calls = `${count} call${count === 1 ? '' : 's'}`;
   if (dispatcher === undefined) return `${calls} unanswered: the service is down`;
   if (dispatcher.working.length + dispatcher.waiting.length > 0 || view.inFlight.length > 0)
-    return `${calls} under way when the run ended`;
-  return `${calls} lost, and nobody asks again`;
+    return `${calls} in progress when the run ended`;
+  return `${calls} lost, with no retry`;
 }

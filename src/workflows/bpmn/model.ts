@@ -50,7 +50,7 @@ export function bpmnModel({ graph }: BpmnProcess, name = 'process') {
         'no step happens twice at once',
         onMarking((view) => collisions(view).length === 0),
         {
-          description: 'Branches that come to the same step are joined before it.',
+          description: 'Branches that reach the same step are joined before it.',
         },
       ),
       invariant(

@@ -89,7 +89,7 @@ function violations(
       propertyNames.ends,
       findingOf('deadlock', {
         states: [],
-        what: 'the workflow can come to a state from which it never ends',
+        what: 'the workflow can reach a state from which it never ends',
       }),
     ],
     [
@@ -113,14 +113,14 @@ function violations(
         propertyNames.undoes(step),
         findingOf('missing-compensation', {
           states: [step],
-          what: `the workflow fails, and ${step} stays done, or may be done: ${compensations.get(step)} would undo it`,
+          what: `the workflow fails, and ${step} may have taken effect and is not compensated: ${compensations.get(step)} would undo it`,
         }),
       ],
       [
         propertyNames.leavesNothing(step),
         findingOf('abandoned-call', {
           states: [step],
-          what: `the call of ${step} can have its effect after the end of the workflow: it was taken back, and nobody waits for the answer`,
+          what: `the call of ${step} can take effect after the end of the workflow: it was cancelled, and nothing waits for its response`,
         }),
       ],
       [

@@ -222,7 +222,7 @@ function callOutcomes({ kind, errors }: NamedStep): readonly CallOutcome[] {
   return [
     { words: 'succeeds' },
     { words: 'fails', error: otherError },
-    ...(kind === 'atomic' ? [] : [{ words: 'does not answer in time', error: timeoutError }]),
+    ...(kind === 'atomic' ? [] : [{ words: 'times out', error: timeoutError }]),
     ...errors
       .filter((one) => one !== timeoutError || kind === 'atomic')
       .map((error) => ({ words: `fails with ${error}`, error })),

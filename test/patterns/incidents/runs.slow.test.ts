@@ -44,7 +44,7 @@ describe('with lost calls', () => {
   };
 
   test('a run reports them as in progress, or as lost without a timeout', () => {
-    expect(ended('timeout', 800)).toEqual(['holds', 'blocked', 'under way when the run ended']);
+    expect(ended('timeout', 800)).toEqual(['holds', 'blocked', 'in progress when the run ended']);
     expect(ended('timeout', 5000)).toEqual(['holds', 'recovered', undefined]);
     expect(ended('none', 5000)).toEqual(['holds', 'blocked', 'lost, and no time-out says so']);
   });

@@ -1,6 +1,6 @@
 /**
  * The options of other libraries, by library and policy. Each maps to the preset field that holds its default, with the
- * equivalent value, or to the reason why there is none. Both a test and the table of docs/policies.md use this.
+ * equivalent value, or to the reason why there is none. Both a test and the table of src/patterns/resilience/README.md use this.
  */
 import { constant } from '../../../src/index.ts';
 

@@ -34,7 +34,7 @@ describe('the chosen value and the outcome of each scenario', () => {
     'proposer-crash-partial-2a': recoveredOutcome('"v1"'),
     'proposer-crash-and-return': recoveredOutcome('"v1"'),
     'proposer-crash-chosen': recoveredOutcome('"v1"'),
-    'proposers-crash': blockedOutcome(/^l1 reaches nobody who knows a value$/),
+    'proposers-crash': blockedOutcome(/^l1 reaches no node that knows a value$/),
     'learner-crash': recoveredOutcome('"v1"'),
     'false-suspicion': recoveredOutcome('"v2"'),
     partition: recoveredOutcome('"v2"'),

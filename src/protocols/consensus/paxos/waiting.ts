@@ -34,7 +34,7 @@ export function blocked(view: PaxosView): string | undefined {
   }
   for (const { address } of waitingLearners(view)) {
     if (canLearn(view, address)) return undefined;
-    reasons.push(`${nodeOfAddress(address)} reaches nobody who knows a value`);
+    reasons.push(`${nodeOfAddress(address)} reaches no node that knows a value`);
   }
   return reasons.length === 0 ? undefined : reasons.join('; ');
 }

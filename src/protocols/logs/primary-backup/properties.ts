@@ -83,22 +83,22 @@ export function permanentFailureOf(view: PrimaryBackupView): string | undefined 
   const viewLabel = `view ${number}`;
   if (!acknowledged) {
     if (!isIncarnationUp(view, primary))
-      return `${viewLabel} is not acknowledged, and its primary is gone`;
+      return `${viewLabel} is not acknowledged, and its primary has crashed`;
     if (backup !== null && !isIncarnationUp(view, backup))
-      return `${viewLabel} is not acknowledged, and its backup is gone`;
+      return `${viewLabel} is not acknowledged, and its backup has crashed`;
     return undefined;
   }
   const hasPrimary = isIncarnationUp(view, primary);
   if (hasPrimary && (backup === null || isIncarnationUp(view, backup))) return undefined;
-  if (!hasPrimary && !isIncarnationUp(view, backup)) return `nobody is left of ${viewLabel}`;
-  if (number >= views) return `${viewLabel} is the last, and one of its servers is gone`;
+  if (!hasPrimary && !isIncarnationUp(view, backup)) return `no server is left of ${viewLabel}`;
+  if (number >= views) return `${viewLabel} is the last, and one of its servers has crashed`;
   const staleMember = Object.entries(servers)
     .map(([server, { life }]) => ({ server, life }))
     .find(
       (one) =>
         isAlive(servers, one) && !isIncarnationUp(view, one) && !isOneOf(one, primary, backup),
     );
-  return staleMember && `${staleMember.server} is taken for alive, and is gone`;
+  return staleMember && `${staleMember.server} has crashed, but is considered alive`;
 }
 
 function isOneOf(one: Member, ...members: readonly (Member | null)[]): boolean {
@@ -115,5 +115,5 @@ export function blocked(view: PrimaryBackupView): string | undefined {
   // A crash alone is no reason to wait: the view server must replace that server.
   const live = view.all.filter(({ up }) => up);
   const cutOff = live.find(({ node }) => live.some((other) => !view.isConnected(node, other.node)));
-  return permanentFailureOf(view) ?? (cutOff && `${cutOff.address} is cut off from somebody`);
+  return permanentFailureOf(view) ?? (cutOff && `${cutOff.address} is cut off from another node`);
 }

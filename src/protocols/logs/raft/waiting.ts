@@ -66,7 +66,7 @@ function blockingFault(view: RaftView): string | undefined {
   if (reachable.length > 0)
     return disruptors.includes(undefined)
       ? undefined
-      : `${disruptors[0]} does not hear everybody and forces out leaders by ever higher terms`;
+      : `${disruptors[0]} is partly disconnected, and deposes leaders with ever higher terms`;
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }
