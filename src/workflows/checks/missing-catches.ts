@@ -4,7 +4,7 @@ import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import type { Failure } from '../semantics/errors.ts';
-import { type Node, successorsOf } from '../semantics/graph.ts';
+import { type Node, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import { type Candidate, countOf, formatList, type RuleContext } from './context.ts';
 import {
   callOf,
@@ -74,7 +74,7 @@ function unhandledSteps(
       !states.has(node) &&
       !handlesErrorsInside(context, node) &&
       // Once the work is complete, a failed notification or status update is not a failure of the workflow's job.
-      (beforeWork.has(node) || node.waitsForWorker || !(isReport(node) || recordsSuccess(node))) &&
+      (beforeWork.has(node) || node.waitsForWorker || !onlyReports(node)) &&
       // A handler that only cleans up has nothing to do for the first step, or once the cleanup has begun.
       (reports || (index > 0 && (doesWork(node) || beforeWork.has(node)))) &&
       // An enclosing Catch does not run this handler, but may be meant for the steps that have no Catch.
@@ -135,6 +135,12 @@ function severities(
     if (isMajor(node) ? isOutlier || isOneOfFew : isOutlier && hasWildcard) return 'error';
     return unhandled.length <= handled.length ? 'warning' : undefined;
   };
+}
+
+/** Whether a task, or every task in a Parallel or Map, only notifies or records the outcome. */
+function onlyReports(node: Node): boolean {
+  const tasks = node.machines.flatMap(nodesWithin).filter(({ type }) => type === 'Task');
+  return isReport(node) || recordsSuccess(node) || (tasks.length > 0 && tasks.every(onlyReports));
 }
 
 function kindOf(node: Node): 'notification' | 'lookup' | 'status update' | 'work' {

@@ -110,3 +110,18 @@ describe('a step without a Catch, beside others without one', () => {
     ).toEqual([]);
   });
 });
+
+test('a final Parallel needs no Catch if it only sends notifications', () => {
+  const errorsEndingWith = (name: string) =>
+    errorsIn(
+      machine({
+        Transcode: task('Inspect', caught('NotifyFailure')),
+        Inspect: task('Finish', caught('NotifyFailure')),
+        Finish: parallel([{ [name]: task(null) }], { End: true }),
+        NotifyFailure: task('Failed'),
+        Failed,
+      }),
+    ).map(({ rule, states }) => `${rule} ${states[0]}`);
+  expect(errorsEndingWith('SendResultCallback')).toEqual([]);
+  expect(errorsEndingWith('Upload')).toEqual(['missing-catch Finish']);
+});
