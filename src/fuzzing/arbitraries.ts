@@ -8,7 +8,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import { recoveryMs } from '../simulator/quiet-time.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { horizonFactor } from './attempt.ts';
-import { configurationDrawer } from './configurations.ts';
+import { configurationGenerator } from './configurations.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import type { OperationOptions } from './operations.ts';
 import { strategiesFor } from './portfolio.ts';
@@ -39,7 +39,7 @@ export function nemesisRuns(
   options: OperationOptions = {},
 ): fc.Arbitrary<GeneratedRun> {
   validateOptions('nemesisRuns', options, knownOptions);
-  const drawConfiguration = configurationDrawer(system, options);
+  const drawConfiguration = configurationGenerator(system, options);
   const draw = (random: Random): GeneratedRun => {
     const configuration = drawConfiguration(random);
     const run = drawNemesisRun(configuration, random);
@@ -64,7 +64,7 @@ export function walks(
 ): fc.Arbitrary<GeneratedWalk> {
   validateOptions('walks', options, knownOptions);
   strategiesFor(situationOf(system, options).instance, { strategies: ['walks'] });
-  const drawConfiguration = configurationDrawer(system, options);
+  const drawConfiguration = configurationGenerator(system, options);
   const draw = (random: Random): GeneratedWalk => {
     const { header, walk } = startWalk(drawConfiguration(random), random);
     const decisions: Decision[] = [];
@@ -83,12 +83,12 @@ export function walks(
 /** An arbitrary that draws a value from a seed, and shrinks the value rather than the seed. */
 class SeededArbitrary<T> extends fc.Arbitrary<T> {
   readonly #draw: (random: Random) => T;
-  readonly #smaller: (value: T) => Generator<T>;
+  readonly #shrinker: (value: T) => Generator<T>;
 
-  constructor(draw: (random: Random) => T, smaller: (value: T) => Generator<T>) {
+  constructor(draw: (random: Random) => T, shrinker: (value: T) => Generator<T>) {
     super();
     this.#draw = draw;
-    this.#smaller = smaller;
+    this.#shrinker = shrinker;
   }
 
   override generate(source: fc.Random): fc.Value<T> {
@@ -101,6 +101,6 @@ class SeededArbitrary<T> extends fc.Arbitrary<T> {
   }
 
   override shrink(value: T): fc.Stream<fc.Value<T>> {
-    return fc.stream(this.#smaller(value)).map((one) => new fc.Value(one, undefined));
+    return fc.stream(this.#shrinker(value)).map((one) => new fc.Value(one, undefined));
   }
 }

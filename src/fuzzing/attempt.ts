@@ -8,15 +8,15 @@ import type { GeneratedRun } from './scenarios.ts';
 import { runUntilStorm } from './storms.ts';
 
 /** The names of failures that are not properties of the system: a stuck run, and a thrown exception. */
-export const stuck = 'stuck';
-export const thrown = 'error';
+export const stuckFailure = 'stuck';
+export const errorFailure = 'error';
 
 export interface Attempt {
   /** The generated run, with the horizon (time limit) that was finally used. */
   readonly generated: GeneratedRun;
   /** The completed run; undefined if it threw an exception. */
   readonly done: Run | undefined;
-  /** The names of the violated properties; `stuck` for a stuck run, and `error` for one that threw an exception. */
+  /** The names of the violated properties; `stuckFailure` for a stuck run, and `error` for one that threw an exception. */
   readonly broken: readonly string[];
   readonly error?: unknown;
   /** Whether the run was ended early by a message storm (ever-growing traffic). More time would not let it recover. */
@@ -41,24 +41,24 @@ export function attempt(
   generated: GeneratedRun,
   trace = false,
 ): Attempt {
-  const made = (one: GeneratedRun) => {
+  const execute = (one: GeneratedRun) => {
     const { done, stormAtMs } = runUntilStorm(system, { ...one, trace });
     const isStorm = stormAtMs !== undefined;
     const ended = isStorm ? { ...one, horizonMs: stormAtMs } : one;
     return { generated: ended, done, broken: violationsOf(done), isStorm };
   };
   try {
-    const first = made(generated);
+    const first = execute(generated);
     const { outcome, verdict, properties, virtualMs } = first.done;
     const mayWait = system.settled !== undefined || verdict === 'unknown';
     const isOpen = outcome === 'stuck' || (outcome === 'unknown' && mayWait);
     const isViolated = properties.some(({ verdict }) => verdict === 'violated');
     if (!isOpen || isViolated || first.isStorm) return first;
-    const later = made({ ...generated, horizonMs: virtualMs + recoveryMs(instance) });
+    const longer = execute({ ...generated, horizonMs: virtualMs + recoveryMs(instance) });
     // If the longer run is also stuck, report the shorter one.
-    return outcome === 'stuck' && later.broken.includes(stuck) ? first : later;
+    return outcome === 'stuck' && longer.broken.includes(stuckFailure) ? first : longer;
   } catch (error) {
-    return { generated, done: undefined, broken: [thrown], error };
+    return { generated, done: undefined, broken: [errorFailure], error };
   }
 }
 
@@ -66,17 +66,18 @@ export function attempt(
 export const horizonFactor = 4;
 
 /** Like {@link attempt}, but retries a stuck run with a much later horizon. Meant for runs with many faults. */
-export function patientAttempt(
+export function attemptWithLongHorizon(
   system: AnySystem,
   instance: Instance,
   generated: GeneratedRun,
   trace = false,
 ): Attempt {
   const first = attempt(system, instance, generated, trace);
-  if (first.done === undefined || first.isStorm || !first.broken.includes(stuck)) return first;
+  if (first.done === undefined || first.isStorm || !first.broken.includes(stuckFailure))
+    return first;
   const horizonMs = horizonFactor * ((generated.horizonMs ?? 0) + recoveryMs(instance));
-  const later = attempt(system, instance, { ...generated, horizonMs }, trace);
-  return later.broken.includes(stuck) ? first : later;
+  const longer = attempt(system, instance, { ...generated, horizonMs }, trace);
+  return longer.broken.includes(stuckFailure) ? first : longer;
 }
 
 /**
@@ -88,40 +89,44 @@ export function tracedAttempt(
   { generated, done, error }: Attempt,
 ): TracedAttempt {
   if (done !== undefined) return { generated, done };
-  const until = beforeError(system, generated, error);
+  const truncated = truncateBeforeError(system, generated, error);
   const message = error instanceof Error ? error.message : String(error);
-  return { generated: until, done: run(system, { ...until, trace: true }), error: message };
+  return { generated: truncated, done: run(system, { ...truncated, trace: true }), error: message };
 }
 
 function violationsOf({ properties, outcome, verdict }: Run): readonly string[] {
   const violated = properties.filter((one) => one.verdict === 'violated').map(({ name }) => name);
   if (violated.length > 0 || verdict !== 'violated' || outcome !== 'stuck') return violated;
-  return [stuck];
+  return [stuckFailure];
 }
 
 /** Truncates the run to the latest horizon, in whole microseconds, at which it does not yet throw. */
-function beforeError(system: AnySystem, generated: GeneratedRun, error: unknown): GeneratedRun {
-  const until = (us: number): GeneratedRun => ({ ...generated, horizonMs: us / 1000 });
+function truncateBeforeError(
+  system: AnySystem,
+  generated: GeneratedRun,
+  error: unknown,
+): GeneratedRun {
+  const truncateAt = (us: number): GeneratedRun => ({ ...generated, horizonMs: us / 1000 });
   const throws = (us: number): boolean => {
     try {
-      run(system, until(us));
+      run(system, truncateAt(us));
       return false;
     } catch {
       return true;
     }
   };
-  let sound = 1;
-  if (throws(sound)) throw error;
-  let late = 1000;
-  while (!throws(late)) {
-    sound = late;
-    late *= 2;
-    if (late > 1e12) throw error;
+  let passingUs = 1;
+  if (throws(passingUs)) throw error;
+  let throwingUs = 1000;
+  while (!throws(throwingUs)) {
+    passingUs = throwingUs;
+    throwingUs *= 2;
+    if (throwingUs > 1e12) throw error;
   }
-  while (late - sound > 1) {
-    const middle = Math.floor((sound + late) / 2);
-    if (throws(middle)) late = middle;
-    else sound = middle;
+  while (throwingUs - passingUs > 1) {
+    const middle = Math.floor((passingUs + throwingUs) / 2);
+    if (throws(middle)) throwingUs = middle;
+    else passingUs = middle;
   }
-  return until(sound);
+  return truncateAt(passingUs);
 }

@@ -21,7 +21,7 @@ import {
 } from './portfolio.ts';
 import { shrinkFailure } from './shrink-failure.ts';
 import { isTimed, type StrategyName } from './strategy.ts';
-import { isOtherCause, type Violation } from './violation.ts';
+import { isNewCause, type Violation } from './violation.ts';
 
 /** Options of fuzzing. All have defaults. */
 export interface FuzzOptions<TParameters = Readonly<Record<string, unknown>>>
@@ -159,8 +159,8 @@ export class Campaign {
       const isSimple = batch.strategy === 'faults' && 'generated' in failure;
       const property = failure.broken.find((name) =>
         isSimple
-          ? isOtherCause(name, failure.generated.faults, this.#violations)
-          : this.#violations.every((known) => known.property !== name),
+          ? isNewCause(name, failure.generated.faults, this.#violations)
+          : this.#violations.every((existing) => existing.property !== name),
       );
       if (property === undefined) continue;
       const maxMessages = this.#hasBudget ? defaultBudget.messagesToShrink : Infinity;

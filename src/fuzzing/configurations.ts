@@ -22,13 +22,13 @@ export interface Configuration {
 }
 
 /** The probabilities with which a configuration varies each declared parameter. */
-const variedShares = [0.25, 0.5, 0.75];
+const variationProbabilities = [0.25, 0.5, 0.75];
 /** The fraction of configurations that also check lemmas. The rest can show which property a bug violates. */
-const lemmaShare = 0.75;
+const lemmaProbability = 0.75;
 const maxCached = 64;
 
 /** Returns a generator of random configurations. Throws a UserError for an invalid `fuzz` declaration. */
-export function configurationDrawer(
+export function configurationGenerator(
   system: AnySystem,
   options: ScenarioOptions,
 ): (random: Random) => Configuration {
@@ -40,25 +40,28 @@ export function configurationDrawer(
    * Builds a configuration from the drawn values. If they conflict with each other or with the user's values, they are
    * dropped from the end until the rest are valid.
    */
-  const valid = (drawn: readonly (readonly [string, ParameterValue])[]): Configuration => {
-    if (drawn.length === 0) return base;
+  const buildValid = (
+    drawnValues: readonly (readonly [string, ParameterValue])[],
+  ): Configuration => {
+    if (drawnValues.length === 0) return base;
     try {
-      const parameters = { ...Object.fromEntries(drawn), ...options.parameters };
+      const parameters = { ...Object.fromEntries(drawnValues), ...options.parameters };
       return configurationOf(system, options, parameters);
     } catch (error) {
       if (!isUserError(error)) throw error;
-      return valid(drawn.slice(0, -1));
+      return buildValid(drawnValues.slice(0, -1));
     }
   };
   return (random) => {
-    const drawn: Record<string, ParameterValue> = {};
-    const share = pick(variedShares, random);
-    if (hasLemmas && random() < lemmaShare) drawn.lemmas = true;
-    for (const [name, values] of varied) if (random() < share) drawn[name] = pick(values, random);
-    const key = JSON.stringify(drawn);
+    const drawnValues: Record<string, ParameterValue> = {};
+    const probability = pick(variationProbabilities, random);
+    if (hasLemmas && random() < lemmaProbability) drawnValues.lemmas = true;
+    for (const [name, values] of varied)
+      if (random() < probability) drawnValues[name] = pick(values, random);
+    const key = JSON.stringify(drawnValues);
     let configuration = cache.get(key);
     if (configuration === undefined) {
-      configuration = valid(Object.entries(drawn));
+      configuration = buildValid(Object.entries(drawnValues));
       if (cache.size < maxCached) cache.set(key, configuration);
     }
     return configuration;
@@ -90,9 +93,9 @@ function configurationOf(
   parameters: ScenarioOptions['parameters'],
 ): Configuration {
   const order = options.order ?? system.fuzz?.order ?? 'declared';
-  const own = { ...options, order, faults: [], ...(parameters && { parameters }) };
-  const { instance } = situationOf(system, own);
-  const arbitrary = scenarios(system, own);
+  const runOptions = { ...options, order, faults: [], ...(parameters && { parameters }) };
+  const { instance } = situationOf(system, runOptions);
+  const arbitrary = scenarios(system, runOptions);
   // If the system's scope has no crashes, only nodes that define how to recover may crash.
   const { recovering } = faultModelOf(instance);
   const hasCrashes = (system.scope?.crashes ?? 0) > 0;
@@ -121,9 +124,9 @@ function specializeClients(operations: Workload, random: Random): Workload {
     return operations.filter(({ operation }) => operation.type === type);
   }
   return [...new Set(operations.map(({ process }) => process))].flatMap((client) => {
-    const own = operations.filter(({ process }) => process === client);
-    if (random() < 0.5) return own;
-    const { type } = pick(own, random).operation;
-    return own.filter(({ operation }) => operation.type === type);
+    const clientOperations = operations.filter(({ process }) => process === client);
+    if (random() < 0.5) return clientOperations;
+    const { type } = pick(clientOperations, random).operation;
+    return clientOperations.filter(({ operation }) => operation.type === type);
   });
 }

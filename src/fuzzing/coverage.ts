@@ -38,9 +38,9 @@ export interface Coverage {
 }
 
 export interface CoverageRecorder {
-  /** Calls `work`, such as a run, and records the transitions of its steps. */
-  readonly watched: <T>(work: () => T) => T;
-  /** Adds the trace of a run that was executed inside `watched`. Returns its number of steps. */
+  /** Calls `callback`, such as a run, and records the transitions of its steps. */
+  readonly record: <T>(callback: () => T) => T;
+  /** Adds the trace of a run that was executed inside `record`. Returns its number of steps. */
   readonly add: (trace: readonly Pick<TraceEntry, 'effects'>[]) => number;
   readonly coverage: () => Coverage;
 }
@@ -78,27 +78,27 @@ export function recordCoverage(instance: Instance): CoverageRecorder {
     byDefinition.get(address) ?? byDefinition.get(address.split('/', 2).join('/'));
 
   return {
-    watched: withCoverage,
+    record: withCoverage,
     add(trace) {
       runs++;
       let steps = 0;
-      const marked = new Set<string>();
-      const passed = new Map<MachineCounts, RunCoverage>();
+      const markNames = new Set<string>();
+      const byMachine = new Map<MachineCounts, RunCoverage>();
       const note = (effect: Executed): void => {
-        if (effect.type === 'mark') marked.add(effect.name);
+        if (effect.type === 'mark') markNames.add(effect.name);
         if (effect.type !== 'step') return;
         steps++;
         const machine = machineAt(effect.process);
         if (machine === undefined || effect.passed === undefined) return;
-        const own = passed.get(machine) ?? { nodes: new Set(), transitions: new Set() };
-        passed.set(machine, own);
-        for (const node of effect.passed.nodes) own.nodes.add(node);
-        for (const taken of effect.passed.transitions) own.transitions.add(taken);
+        const runCoverage = byMachine.get(machine) ?? { nodes: new Set(), transitions: new Set() };
+        byMachine.set(machine, runCoverage);
+        for (const node of effect.passed.nodes) runCoverage.nodes.add(node);
+        for (const transition of effect.passed.transitions) runCoverage.transitions.add(transition);
       };
       for (const effect of start) note(effect);
       for (const { effects } of trace) for (const effect of effects) note(effect);
-      for (const name of marked) marks.set(name, (marks.get(name) ?? 0) + 1);
-      for (const [machine, own] of passed) addRunCoverage(machine, own);
+      for (const name of markNames) marks.set(name, (marks.get(name) ?? 0) + 1);
+      for (const [machine, runCoverage] of byMachine) addRunCoverage(machine, runCoverage);
       return steps;
     },
     coverage: () => ({
@@ -120,7 +120,7 @@ interface RunCoverage {
   readonly transitions: Set<AnyTransitionDefinition>;
 }
 
-function addRunCoverage(machine: MachineCounts, passed: RunCoverage): void {
+function addRunCoverage(machine: MachineCounts, runCoverage: RunCoverage): void {
   const states = new Set<string>();
   const transitions = new Set<string>();
   const visit = (node: AnyStateNode): void => {
@@ -128,10 +128,10 @@ function addRunCoverage(machine: MachineCounts, passed: RunCoverage): void {
     states.add(nameOfState(node));
     visit(node.parent);
   };
-  for (const node of passed.nodes) visit(node);
-  for (const taken of passed.transitions) {
-    const source = taken.source as AnyStateNode | undefined;
-    const name = source && namesOfTransitions(source).get(taken);
+  for (const node of runCoverage.nodes) visit(node);
+  for (const transition of runCoverage.transitions) {
+    const source = transition.source as AnyStateNode | undefined;
+    const name = source && namesOfTransitions(source).get(transition);
     // The initial transition of a machine has no source state.
     if (source === undefined || name === undefined) continue;
     // No snapshot contains a state that an eventless transition leaves immediately.
@@ -180,21 +180,26 @@ function machineOf(
   const { states, transitions } = machineStructure(stepper.machine);
   const { id } = stepper.machine as AnyStateMachine;
   const key = JSON.stringify([id, states, transitions]);
-  const known = machines.get(key);
-  if (known !== undefined) return known;
+  const existing = machines.get(key);
+  if (existing !== undefined) return existing;
   const isTaken = [...machines.values()].some(({ name }) => name === id);
-  const made: MachineCounts = {
+  const created: MachineCounts = {
     name: isTaken ? `${id} of ${address}` : id,
     processes: [],
     states: new Map(states.map((name) => [name, 0])),
     transitions: new Map(transitions.map((name) => [name, 0])),
   };
-  machines.set(key, made);
-  return made;
+  machines.set(key, created);
+  return created;
 }
 
 function reachedOf(counts: ReadonlyMap<string, number>): Reached {
-  const never = [...counts].flatMap(([name, runs]) => (runs === 0 ? [name] : []));
+  const unreached = [...counts].flatMap(([name, runs]) => (runs === 0 ? [name] : []));
   const total = counts.size;
-  return { reached: total - never.length, total, never, runs: Object.fromEntries(counts) };
+  return {
+    reached: total - unreached.length,
+    total,
+    never: unreached,
+    runs: Object.fromEntries(counts),
+  };
 }

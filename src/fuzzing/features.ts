@@ -14,15 +14,15 @@ export function featuresOf({ effects, state }: WalkStep): readonly string[] {
   const features: string[] = [];
   for (const effect of effects) {
     if (effect.type !== 'step') continue;
-    const own = running.find(({ address }) => address === effect.process)?.state.snapshot;
-    if (own === undefined) continue;
-    const others = running.map((one) => one.state.snapshot).filter((other) => other !== own);
-    const peers = others.filter((other) => other.machine.id === own.machine.id);
-    const taken = effect.passed?.transitions.map(nameOf).join() || effect.event.type;
-    const step = `${own.machine.id} ${taken}`;
+    const snapshot = running.find(({ address }) => address === effect.process)?.state.snapshot;
+    if (snapshot === undefined) continue;
+    const others = running.map((one) => one.state.snapshot).filter((other) => other !== snapshot);
+    const peers = others.filter((other) => other.machine.id === snapshot.machine.id);
+    const transitionNames = effect.passed?.transitions.map(nameOf).join() || effect.event.type;
+    const step = `${snapshot.machine.id} ${transitionNames}`;
     const states = new Set((peers.length > 0 ? peers : others).map(stateOf));
     features.push(`${step} ${[...states].sort().join()}`);
-    for (const [field, value] of Object.entries(own.context ?? {})) {
+    for (const [field, value] of Object.entries(snapshot.context ?? {})) {
       if (typeof value !== 'number' && !Array.isArray(value)) continue;
       const relations = peers.map(({ context }) => compareValues(value, context[field]));
       if (relations.some((one) => one !== '='))
@@ -36,15 +36,15 @@ export function featuresOf({ effects, state }: WalkStep): readonly string[] {
  * Compares a process's value with a peer's. Returns `<`, `=` or `>` for numbers and for lists where one is a prefix of
  * the other; `x` marks lists that have diverged.
  */
-function compareValues(own: number | readonly unknown[], other: unknown): string {
-  if (typeof own === 'number') {
-    if (typeof other !== 'number' || own === other) return '=';
-    return own < other ? '<' : '>';
+function compareValues(ownValue: number | readonly unknown[], other: unknown): string {
+  if (typeof ownValue === 'number') {
+    if (typeof other !== 'number' || ownValue === other) return '=';
+    return ownValue < other ? '<' : '>';
   }
   if (!Array.isArray(other)) return '=';
-  const last = Math.min(own.length, other.length) - 1;
-  const hasDiverged = last >= 0 && differ(own[last], other[last]);
-  return `${hasDiverged ? 'x' : ''}${compareValues(own.length, other.length)}`;
+  const last = Math.min(ownValue.length, other.length) - 1;
+  const hasDiverged = last >= 0 && differ(ownValue[last], other[last]);
+  return `${hasDiverged ? 'x' : ''}${compareValues(ownValue.length, other.length)}`;
 }
 
 function differ(a: unknown, b: unknown): boolean {

@@ -16,9 +16,9 @@ export function fuzz<TSystem extends AnySystem>(
   options?: FuzzOptions<GivenParameters<TSystem>>,
 ): FuzzResult;
 export function fuzz(system: AnySystem, options: FuzzOptions = {}): FuzzResult {
-  const work = fuzzing(system, options);
+  const generator = fuzzing(system, options);
   for (;;) {
-    const step = work.next();
+    const step = generator.next();
     if (step.done === true) return step.value;
   }
 }

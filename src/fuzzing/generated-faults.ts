@@ -26,21 +26,25 @@ const recordOptions = { noNullPrototype: true } as const;
  * An arbitrary for a timed fault of the given kind that is valid for the system. Optional fields are usually omitted.
  * Shrinks towards few fields, mild values, early starts and short durations.
  */
-export function faultOf(kind: Kind, instance: Instance, bounds: Bounds): fc.Arbitrary<Fault> {
+export function faultArbitrary(
+  kind: Kind,
+  instance: Instance,
+  bounds: Bounds,
+): fc.Arbitrary<Fault> {
   const fields: Readonly<Record<string, Field>> = catalogue[kind].fields;
-  const own: Record<string, fc.Arbitrary<unknown>> = { fault: fc.constant(kind) };
+  const arbitraries: Record<string, fc.Arbitrary<unknown>> = { fault: fc.constant(kind) };
   for (const [key, field] of Object.entries(fields)) {
     if (linkFields.includes(key) && 'shape' in fields) continue;
     if (key === 'loseDisk' && !bounds.diskLosses) continue;
-    const value = fieldOf(field, instance, kind);
+    const value = fieldArbitrary(field, instance, kind);
     if (value === undefined) continue;
     // A slow node has at least one kind of slowdown.
-    const isGiven = field.required === true || key === 'factor';
-    own[key] = isGiven ? value : rarely(value, key === 'loseDisk' ? 1 : 5);
+    const isRequired = field.required === true || key === 'factor';
+    arbitraries[key] = isRequired ? value : rarely(value, key === 'loseDisk' ? 1 : 5);
   }
-  const chosen = 'shape' in fields ? linksOf(instance) : fc.constant({});
+  const chosen = 'shape' in fields ? linksArbitrary(instance) : fc.constant({});
   return fc
-    .tuple(fc.record(own, recordOptions), chosen, timesOf(kind, fields, bounds))
+    .tuple(fc.record(arbitraries, recordOptions), chosen, timesArbitrary(kind, fields, bounds))
     .map(([data, links, times]) => {
       // Partial partitions always heal, because few systems can classify a run under a permanent one as blocked.
       const isPartial = 'direction' in links || 'shape' in links;
@@ -53,7 +57,11 @@ export function faultOf(kind: Kind, instance: Instance, bounds: Bounds): fc.Arbi
 const linkFields: readonly string[] = ['groups', 'direction', 'links', 'shape', 'nodes'];
 
 /** An arbitrary for one field of a fault. Undefined for times and crash points, which are generated elsewhere. */
-function fieldOf(field: Field, instance: Instance, fault: Kind): fc.Arbitrary<unknown> | undefined {
+function fieldArbitrary(
+  field: Field,
+  instance: Instance,
+  fault: Kind,
+): fc.Arbitrary<unknown> | undefined {
   const { kind, words = [], draws } = field;
   const ids = instance.nodes.map(({ id }) => id);
   switch (kind) {
@@ -89,7 +97,7 @@ function allLinks(ids: readonly NodeId[]): (readonly [NodeId, NodeId])[] {
 /**
  * An arbitrary for the links of a fault: usually a two-way split of the nodes, rarely a one-way split or another shape.
  */
-function linksOf({ nodes, system }: Instance): fc.Arbitrary<Data> {
+function linksArbitrary({ nodes, system }: Instance): fc.Arbitrary<Data> {
   const ids = nodes.map(({ id }) => id);
   const side = fc.subarray(ids, { minLength: 1, maxLength: ids.length - 1 });
   const shapes = catalogue.partition.fields.shape.words?.filter(
@@ -107,7 +115,7 @@ function linksOf({ nodes, system }: Instance): fc.Arbitrary<Data> {
 }
 
 /** An arbitrary for a fault's start time and, unless it is permanent, its duration. Rarely, the fault repeats. */
-function timesOf(
+function timesArbitrary(
   kind: Kind,
   fields: Readonly<Record<string, Field>>,
   { beginsBeforeMs, lastsAtMostMs, everyFaultEnds }: Bounds,
@@ -115,26 +123,26 @@ function timesOf(
   const atMs = fc.integer({ min: 0, max: beginsBeforeMs - 1 });
   if (!('forMs' in fields)) return fc.record({ atMs }, recordOptions);
   const forMs = fc.integer({ min: 1, max: lastsAtMostMs });
-  const again = fc.record(
+  const repetition = fc.record(
     { gapMs: fc.integer({ min: 1, max: lastsAtMostMs }), times: repetitionCount },
     recordOptions,
   );
-  const ending = fc
-    .record({ atMs, forMs, again: 'repeat' in fields ? rarely(again) : absent }, recordOptions)
-    .map(({ again: more, ...span }) => {
-      if (more === undefined) return span;
-      const everyMs = span.forMs + more.gapMs;
-      const times = Math.min(more.times, Math.floor(maxFlapPeriodMs / everyMs) + 1);
+  const temporary = fc
+    .record({ atMs, forMs, again: 'repeat' in fields ? rarely(repetition) : absent }, recordOptions)
+    .map(({ again: repeated, ...span }) => {
+      if (repeated === undefined) return span;
+      const everyMs = span.forMs + repeated.gapMs;
+      const times = Math.min(repeated.times, Math.floor(maxFlapPeriodMs / everyMs) + 1);
       return { ...span, repeat: { everyMs, times } };
     });
   const { ends } = catalogue[kind];
   const mustEnd = everyFaultEnds || ends === 'drawn' || fields.forMs?.required === true;
-  if (mustEnd) return ending;
+  if (mustEnd) return temporary;
   // A temporary fault is milder, so shrinking tries it in place of a permanent one.
   const permanent = fc
     .record({ atMs }, recordOptions)
     .map((from) => (ends === 'never' ? from : { ...from, forMs: lastsAtMostMs }));
-  return fc.oneof({ withCrossShrink: true }, { arbitrary: ending, weight: 2 }, permanent);
+  return fc.oneof({ withCrossShrink: true }, { arbitrary: temporary, weight: 2 }, permanent);
 }
 
 const repetitionCount = fc.integer({ min: 2, max: 5 });

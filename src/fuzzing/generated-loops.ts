@@ -17,19 +17,19 @@ export function generatedLoops(
     operationsAtMost,
   }: { readonly gapsUpToMs: number; readonly operationsAtMost: number },
 ): fc.Arbitrary<Loops> {
-  const drawn = loops.map((loop, index) => {
-    const most = Math.min(operationsAtMost, loop.operations ?? operationsAtMost);
+  const arbitraries = loops.map((loop, index) => {
+    const maxOperations = Math.min(operationsAtMost, loop.operations ?? operationsAtMost);
     // An explicit name keeps the loop's random stream stable when shrinking removes other loops.
-    const named: Loop = { ...loop, name: loop.name ?? String(index + 1) };
+    const namedLoop: Loop = { ...loop, name: loop.name ?? String(index + 1) };
     return fc
-      .tuple(fc.integer({ min: 0, max: most }), fc.integer({ min: 0, max: gapsUpToMs }))
+      .tuple(fc.integer({ min: 0, max: maxOperations }), fc.integer({ min: 0, max: gapsUpToMs }))
       .map(([operations, maxMs]): Loops => {
         if (operations === 0) return [];
         const pause = { kind: 'uniform', minMs: 0, maxMs } as const;
-        return named.loop === 'open'
-          ? [{ ...named, operations, arrivals: { kind: 'renewal', gap: pause } }]
-          : [{ ...named, operations, think: pause }];
+        return namedLoop.loop === 'open'
+          ? [{ ...namedLoop, operations, arrivals: { kind: 'renewal', gap: pause } }]
+          : [{ ...namedLoop, operations, think: pause }];
       });
   });
-  return fc.tuple(...drawn).map((lists) => lists.flat());
+  return fc.tuple(...arbitraries).map((lists) => lists.flat());
 }

@@ -31,20 +31,22 @@ interface DrawnOperation {
 /**
  * An arbitrary for operation lists that the loops could produce. Shrinks towards few, simple operations and no gaps.
  */
-export function generatedBy(
+export function operationsArbitrary(
   instance: Instance,
   loops: Loops,
   { gapsUpToMs, operationsAtMost }: Bounds,
 ): fc.Arbitrary<Workload> {
   const all = clientLoops(instance, loops);
   // If some operations of a client have arrival times, all of them need one.
-  const open = new Set(all.filter(({ loop }) => loop.loop === 'open').map((one) => one.process));
-  const ofLoop = all.map((one) =>
+  const openLoopProcesses = new Set(
+    all.filter(({ loop }) => loop.loop === 'open').map((one) => one.process),
+  );
+  const perLoop = all.map((one) =>
     fc.array(operationArbitrary(one, gapsUpToMs), {
       maxLength: Math.min(operationsAtMost, one.loop.operations ?? operationsAtMost),
     }),
   );
-  return fc.tuple(...ofLoop).map((lists) => {
+  return fc.tuple(...perLoop).map((lists) => {
     const planned = lists.flatMap((list, index) => {
       let atMs = all[index]?.loop.fromMs ?? 0;
       return list.map((one) => {
@@ -53,16 +55,16 @@ export function generatedBy(
       });
     });
     const counts = new Map<string, number>();
-    const arriving = planned.filter(({ process }) => open.has(process));
-    const others = planned.filter(({ process }) => !open.has(process));
+    const arriving = planned.filter(({ process }) => openLoopProcesses.has(process));
+    const others = planned.filter(({ process }) => !openLoopProcesses.has(process));
     return [...others, ...arriving.sort((a, b) => a.atMs - b.atMs)].map(
       ({ process, operation, serials, gapMs, atMs }): PlannedOperation => {
         const number = (counts.get(process) ?? 0) + 1;
         counts.set(process, number);
         const serial = serialOf(process, number);
-        const named = Object.fromEntries(serials.map((field) => [field, serial]));
-        const when = open.has(process) ? { atMs } : { afterMs: gapMs };
-        return { process, operation: { ...operation, ...named }, ...when };
+        const serialFields = Object.fromEntries(serials.map((field) => [field, serial]));
+        const timing = openLoopProcesses.has(process) ? { atMs } : { afterMs: gapMs };
+        return { process, operation: { ...operation, ...serialFields }, ...timing };
       },
     );
   });
@@ -73,11 +75,11 @@ function operationArbitrary(
   gapsUpToMs: number,
 ): fc.Arbitrary<DrawnOperation> {
   const kinds = mix.map((one) => ({ arbitrary: kindArbitrary(one), weight: one.weight }));
-  const least = Math.min(...kinds.map(({ weight }) => weight));
+  const minWeight = Math.min(...kinds.map(({ weight }) => weight));
   // fast-check needs whole numbers as weights.
   const weighted = kinds.map(({ arbitrary, weight }) => ({
     arbitrary,
-    weight: Math.min(1000, Math.round(weight / least)),
+    weight: Math.min(1000, Math.round(weight / minWeight)),
   }));
   const gapMs = fc.integer({ min: 0, max: gapsUpToMs });
   return fc
@@ -95,7 +97,7 @@ function kindArbitrary({
     if (generator.kind !== 'serial') values[name] = valueArbitrary(generator);
   return fc
     .record(values, { noNullPrototype: true })
-    .map((own) => ({ operation: { ...operation, ...own }, serials }));
+    .map((fieldValues) => ({ operation: { ...operation, ...fieldValues }, serials }));
 }
 
 function valueArbitrary(

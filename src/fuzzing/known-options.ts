@@ -26,7 +26,7 @@ export const knownOptions = {
   seed: true,
 } as const;
 
-/** Throws a UserError for an option that no generator has; `by` is the function that was called. */
-export function validateFuzzOptions(options: object, by: string): void {
-  validateOptions(by, options, knownOptions);
+/** Throws a UserError for an option that no generator has; `caller` is the function that was called. */
+export function validateFuzzOptions(options: object, caller: string): void {
+  validateOptions(caller, options, knownOptions);
 }

@@ -34,15 +34,18 @@ const transitionNameCache = new WeakMap<
 export function namesOfTransitions(
   node: AnyStateNode,
 ): ReadonlyMap<AnyTransitionDefinition, string> {
-  const known = transitionNameCache.get(node);
-  if (known !== undefined) return known;
+  const cached = transitionNameCache.get(node);
+  if (cached !== undefined) return cached;
   const names = new Map<AnyTransitionDefinition, string>();
-  const taken = new Map<string, number>();
-  const own = [...node.transitions.values()].flat() as AnyTransitionDefinition[];
-  for (const transition of [...own, ...((node.always ?? []) as AnyTransitionDefinition[])]) {
+  const nameCounts = new Map<string, number>();
+  const eventTransitions = [...node.transitions.values()].flat() as AnyTransitionDefinition[];
+  for (const transition of [
+    ...eventTransitions,
+    ...((node.always ?? []) as AnyTransitionDefinition[]),
+  ]) {
     const name = describeTransition(node, transition);
-    const before = taken.get(name) ?? 0;
-    taken.set(name, before + 1);
+    const before = nameCounts.get(name) ?? 0;
+    nameCounts.set(name, before + 1);
     names.set(transition, before === 0 ? name : `${name} (${before + 1})`);
   }
   transitionNameCache.set(node, names);
@@ -57,8 +60,8 @@ function describeTransition(node: AnyStateNode, transition: AnyTransitionDefinit
   const { eventType, guard, target } = transition;
   const condition = guard === undefined ? '' : ` [${guardName(guard)}]`;
   const targets = (target ?? []) as readonly AnyStateNode[];
-  const where = targets.length === 0 ? '' : ` -> ${targets.map(nameOfState).join(', ')}`;
-  return `${nameOfState(node)} ${describeTrigger(node, eventType)}${condition}${where}`;
+  const targetText = targets.length === 0 ? '' : ` -> ${targets.map(nameOfState).join(', ')}`;
+  return `${nameOfState(node)} ${describeTrigger(node, eventType)}${condition}${targetText}`;
 }
 
 /** A readable name for a transition's trigger. XState's internal event types become `always` or `after DELAY`. */
@@ -90,13 +93,15 @@ function guardName(guard: unknown): string {
 
 /** The names of the marks that the machine emits. Only `emit(...)` actions with a constant event can be inspected. */
 function marksOf(machine: AnyStateMachine, nodes: readonly AnyStateNode[]): readonly string[] {
-  const named = Object.values(machine.implementations.actions as Readonly<Record<string, unknown>>);
-  const inline = nodes.flatMap((node) => [
+  const namedActions = Object.values(
+    machine.implementations.actions as Readonly<Record<string, unknown>>,
+  );
+  const inlineActions = nodes.flatMap((node) => [
     ...node.entry,
     ...node.exit,
     ...[...namesOfTransitions(node).keys()].flatMap(({ actions }) => actions),
   ]) as readonly unknown[];
-  return [...named, ...inline].flatMap((action) => {
+  return [...namedActions, ...inlineActions].flatMap((action) => {
     const { event } = (typeof action === 'function' ? action : {}) as { readonly event?: unknown };
     const { type, name } = (typeof event === 'object' && event !== null ? event : {}) as {
       readonly type?: unknown;

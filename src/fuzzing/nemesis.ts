@@ -140,21 +140,21 @@ function withPermanent(faults: Schedule, random: Random): Schedule {
 }
 
 function drawLinks({ instance, servers, random }: Context): LinkChoice {
-  const draw = random();
-  if (draw < 0.15 && instance.system.primaries !== undefined) return { shape: 'primaries' };
+  const roll = random();
+  if (roll < 0.15 && instance.system.primaries !== undefined) return { shape: 'primaries' };
   const [one, ...others] = shuffled(servers, random) as readonly [NodeId, ...NodeId[]];
-  if (draw < 0.3) {
+  if (roll < 0.3) {
     const side = instance.nodes.filter(({ id }) => id !== others[0] && random() < 0.3);
     return { groups: [[...new Set([one, ...side.map(({ id }) => id)])]] };
   }
   // Cuts one link, isolates the largest minority, or isolates one server. Most clients still reach every server,
   // including a deposed leader.
-  const companions =
-    draw >= 0.55 && draw < 0.8 ? Math.max(0, Math.floor(others.length / 2) - 1) : 0;
-  const inside = [one, ...others.slice(0, companions)];
+  const companionCount =
+    roll >= 0.55 && roll < 0.8 ? Math.max(0, Math.floor(others.length / 2) - 1) : 0;
+  const inside = [one, ...others.slice(0, companionCount)];
   const clients = instance.nodes.map(({ id }) => id).filter((id) => !servers.includes(id));
   const outside = [
-    ...(draw < 0.55 ? others.slice(0, 1) : others.slice(companions)),
+    ...(roll < 0.55 ? others.slice(0, 1) : others.slice(companionCount)),
     ...clients.filter(() => random() < 0.2),
   ];
   const outgoing = inside.flatMap((from) => outside.map((to) => [from, to] as const));
@@ -191,11 +191,11 @@ function drawOutage(
   { crashing, servers, timeoutMs, random }: Context,
   { atMs, forMs }: Round,
 ): Schedule {
-  const spared = pick([0, 0, 1], random);
+  const sparedCount = pick([0, 0, 1], random);
   const nodes = shuffled(
     crashing.filter((id) => servers.includes(id)),
     random,
-  ).slice(spared);
+  ).slice(sparedCount);
   const isCascade = random() < 0.5;
   return nodes.map((node) => {
     if (!isCascade)
@@ -228,15 +228,15 @@ function drawDrift({ instance, servers, random }: Context): Schedule {
 function drawLatencies(scenario: Scenario | undefined, random: Random) {
   const { latency = defaultSettings.latency, forceLatency = defaultSettings.forceLatency } =
     scenario ?? {};
-  const reshaped = (given: Distribution): Distribution => {
-    const medianMs = sample(given, () => 0.5) / 1000;
-    if (medianMs === 0) return given;
+  const reshape = (distribution: Distribution): Distribution => {
+    const medianMs = sample(distribution, () => 0.5) / 1000;
+    if (medianMs === 0) return distribution;
     const shapes = [uniform(0, 2 * medianMs), exponential(medianMs), exponential(medianMs / 4)];
-    return pick([given, ...shapes], random);
+    return pick([distribution, ...shapes], random);
   };
   return {
-    ...(latency.kind !== 'regions' && { latency: reshaped(latency) }),
-    forceLatency: reshaped(forceLatency),
+    ...(latency.kind !== 'regions' && { latency: reshape(latency) }),
+    forceLatency: reshape(forceLatency),
   };
 }
 
@@ -256,12 +256,12 @@ function spreadOperations(run: GeneratedRun, endMs: number, random: Random): Gen
     return { ...run, workload: loops };
   }
   if (operations === undefined) return run;
-  const pausing = pick([1, 0.3], random);
+  const pauseProbability = pick([1, 0.3], random);
   const spreadOut = operations.map((planned) => {
     if (planned.atMs !== undefined) return planned;
     const count = operations.filter(({ process }) => process === planned.process).length;
-    const maxMs = (1.2 * endMs) / Math.max(1, count * pausing);
-    return { ...planned, afterMs: random() < pausing ? Math.floor(random() * maxMs) : 0 };
+    const maxMs = (1.2 * endMs) / Math.max(1, count * pauseProbability);
+    return { ...planned, afterMs: random() < pauseProbability ? Math.floor(random() * maxMs) : 0 };
   });
   return { ...run, operations: spreadOut };
 }

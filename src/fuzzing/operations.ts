@@ -7,7 +7,7 @@ import { declaredOperations } from '../model/situation/workload.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { generatedBy } from './generated-operations.ts';
+import { operationsArbitrary } from './generated-operations.ts';
 import { validateFuzzOptions } from './known-options.ts';
 
 /** Options for generated operations. All have defaults. */
@@ -57,10 +57,11 @@ export function operations(
   const { gapsUpToMs, operationsAtMost } = operationBounds(options);
   const { instance, named } = situationOf(system, options);
   const loops = options.workload ?? named?.scenario.workload;
-  if (loops !== undefined) return generatedBy(instance, loops, { gapsUpToMs, operationsAtMost });
+  if (loops !== undefined)
+    return operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost });
   const lists = listsOf(instance, named?.scenario);
   const gap = fc.integer({ min: 0, max: gapsUpToMs });
-  const ofProcess = lists.map((list) =>
+  const perProcess = lists.map((list) =>
     fc
       .tuple(
         order === 'any' ? subsetOf(list) : prefixOf(list),
@@ -71,7 +72,7 @@ export function operations(
           chosen.map((one, index) => ({ ...one, afterMs: gaps[index] ?? 0 })),
       ),
   );
-  return fc.tuple(...ofProcess).map((workloads) => workloads.flat());
+  return fc.tuple(...perProcess).map((workloads) => workloads.flat());
 }
 
 /** Returns the limits for pauses and operations. Throws a UserError for an invalid value. */
@@ -92,9 +93,9 @@ type Unplanned = Omit<PlannedOperation, 'afterMs'>;
 /** The operations of each process: those of the scenario, or else those that it declares. */
 function listsOf(instance: Instance, scenario: Scenario | undefined): (readonly Unplanned[])[] {
   const declared = declaredOperations(instance);
-  return [...declared].map(([process, own]) =>
+  return [...declared].map(([process, processOperations]) =>
     scenario?.operations === undefined
-      ? own.map((operation) => ({ process, operation }))
+      ? processOperations.map((operation) => ({ process, operation }))
       : scenario.operations
           .filter((one) => one.process === process)
           .map(({ operation }) => ({ process, operation })),
@@ -106,10 +107,10 @@ function listsOf(instance: Instance, scenario: Scenario | undefined): (readonly 
  * Shrinks towards the empty list.
  */
 function prefixOf(list: readonly Unplanned[]): fc.Arbitrary<readonly Unplanned[]> {
-  const some = fc.integer({ min: 0, max: list.length });
+  const prefixLength = fc.integer({ min: 0, max: list.length });
   const all = fc.constant(list.length);
   return fc
-    .oneof({ withCrossShrink: true }, some, { arbitrary: all, weight: 3 })
+    .oneof({ withCrossShrink: true }, prefixLength, { arbitrary: all, weight: 3 })
     .map((length) => list.slice(0, length));
 }
 

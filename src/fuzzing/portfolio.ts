@@ -124,13 +124,14 @@ export function strategiesFor(
   options: PortfolioOptions,
 ): readonly StrategyName[] {
   const option = faultOptions.find((name) => options[name] !== undefined);
-  const obstacle = (strategy: StrategyName): string | undefined => {
+  const unsupportedReason = (strategy: StrategyName): string | undefined => {
     if (strategy === 'faults') return undefined;
     if (option !== undefined) return `it draws its own faults, and the option "${option}" is given`;
     return strategy === 'nemesis' ? undefined : walksUnsupportedReason(instance);
   };
   const { strategies } = options;
-  if (strategies === undefined) return strategyNames.filter((one) => obstacle(one) === undefined);
+  if (strategies === undefined)
+    return strategyNames.filter((one) => unsupportedReason(one) === undefined);
   if (!Array.isArray(strategies as unknown) || strategies.length === 0)
     throw new UserError(
       `the strategies are ${JSON.stringify(strategies)}; list at least one of ${strategyNames.join(', ')}`,
@@ -140,7 +141,7 @@ export function strategiesFor(
       throw new UserError(
         `there is no strategy "${strategy}"${suggestion(strategy, strategyNames)}`,
       );
-    const reason = obstacle(strategy);
+    const reason = unsupportedReason(strategy);
     if (reason !== undefined)
       throw new UserError(
         `the strategy "${strategy}" does not apply to "${instance.system.name}": ${reason}; leave it out`,

@@ -54,7 +54,7 @@ export function scenarios(
 ): fc.Arbitrary<GeneratedRun> {
   validateFuzzOptions(options, 'scenarios');
   const { named, instance } = situationOf(system, options);
-  const fixed = {
+  const fixedOptions = {
     ...(named === undefined ? {} : { scenario: named.name }),
     ...(options.parameters === undefined ? {} : { parameters: options.parameters }),
   };
@@ -63,19 +63,24 @@ export function scenarios(
   const workload: fc.Arbitrary<Pick<GeneratedRun, 'operations' | 'workload'>> = !hasOperations
     ? fc.constant({})
     : loops !== undefined && hasRetries(loops)
-      ? generatedLoops(loops, operationBounds(options)).map((own) => ({ workload: own }))
-      : operations(system, options).map((own) => ({ operations: own }));
-  const { faults: given } = options;
-  const drawn = given === undefined ? mixedSchedules(system, options) : fc.constant(undefined);
+      ? generatedLoops(loops, operationBounds(options)).map((generated) => ({
+          workload: generated,
+        }))
+      : operations(system, options).map((generated) => ({ operations: generated }));
+  const { faults: faultsOption } = options;
+  const scheduleArbitrary =
+    faultsOption === undefined ? mixedSchedules(system, options) : fc.constant(undefined);
   // Validates the preset name now rather than in the first run.
-  if (typeof given === 'string') presetSchedule(instance, given, 0);
+  if (typeof faultsOption === 'string') presetSchedule(instance, faultsOption, 0);
   const faultsOf = (seed: number): Schedule =>
-    typeof given === 'string' ? presetSchedule(instance, given, seed) : (given ?? []);
-  return fc.tuple(drawn, workload, fc.nat()).map(
+    typeof faultsOption === 'string'
+      ? presetSchedule(instance, faultsOption, seed)
+      : (faultsOption ?? []);
+  return fc.tuple(scheduleArbitrary, workload, fc.nat()).map(
     ([faults, planned, seed]): GeneratedRun => ({
       seed,
-      ...fixed,
-      ...(typeof given === 'string' ? presetSettings(instance, given, seed) : {}),
+      ...fixedOptions,
+      ...(typeof faultsOption === 'string' ? presetSettings(instance, faultsOption, seed) : {}),
       faults: faults ?? faultsOf(seed),
       ...planned,
     }),

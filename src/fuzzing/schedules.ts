@@ -13,7 +13,7 @@ import { crashPointsOf, pointName } from '../simulator/faults/crash-points.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
 import { livenessOf } from '../simulator/unfinished.ts';
-import { type Bounds, faultOf } from './generated-faults.ts';
+import { type Bounds, faultArbitrary } from './generated-faults.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { runUntilStorm } from './storms.ts';
 
@@ -64,7 +64,7 @@ export function schedules(
   system: AnySystem,
   options: ScheduleOptions = {},
 ): fc.Arbitrary<Schedule> {
-  const { mixed, forgetful } = partsOf(system, options);
+  const { mixed, crashAtWrite: forgetful } = partsOf(system, options);
   if (forgetful === undefined) return mixed;
   return fc.oneof(
     { withCrossShrink: true },
@@ -86,21 +86,21 @@ export function mixedSchedules(
 interface Parts {
   readonly mixed: fc.Arbitrary<Schedule>;
   /** A single crash around a log write, with a restart. Undefined if such crashes are disabled or impossible. */
-  readonly forgetful: fc.Arbitrary<Fault> | undefined;
+  readonly crashAtWrite: fc.Arbitrary<Fault> | undefined;
 }
 
 function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
   validateFuzzOptions(options, 'schedules');
   const situation = situationOf(system, options);
   const { instance } = situation;
-  const atMost = validCount('atMost', options.atMost ?? 3, 0);
+  const atMost = validateCount('atMost', options.atMost ?? 3, 0);
   const bounds: Bounds = {
-    beginsBeforeMs: validCount('beginsBeforeMs', options.beginsBeforeMs ?? 500, 1),
-    lastsAtMostMs: validCount('lastsAtMostMs', options.lastsAtMostMs ?? 500, 1),
+    beginsBeforeMs: validateCount('beginsBeforeMs', options.beginsBeforeMs ?? 500, 1),
+    lastsAtMostMs: validateCount('lastsAtMostMs', options.lastsAtMostMs ?? 500, 1),
     everyFaultEnds: options.everyFaultEnds ?? false,
     diskLosses: options.diskLosses ?? faultModelOf(instance).losesDisks,
   };
-  const kinds = validKinds(options.kinds ?? defaultKinds(instance)).filter(
+  const kinds = validateKinds(options.kinds ?? defaultKinds(instance)).filter(
     (kind) => (kind !== 'partition' && kind !== 'hold') || instance.nodes.length > 1,
   );
   const points =
@@ -108,35 +108,38 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
       ? pointsOf(system, situation, options.workload)
       : [];
   const faults = kinds.map((kind) => ({
-    arbitrary: faultOf(kind, instance, bounds),
+    arbitrary: faultArbitrary(kind, instance, bounds),
     weight: catalogue[kind].isFrequent === true ? 4 : 1,
   }));
   if (points.length > 0) {
     // Just over half of the faults are crashes at the nth message or write, which a random time would rarely hit.
     const others = faults.reduce((sum, { weight }) => sum + weight, 0);
-    faults.push({ arbitrary: pointedCrash(points, bounds, 1), weight: others + 2 });
+    faults.push({ arbitrary: crashAtPoint(points, bounds, 1), weight: others + 2 });
   }
-  const busy = pointsDuringWork(instance, points);
-  if (busy.length > 0) {
+  const workPoints = pointsDuringWork(instance, points);
+  if (workPoints.length > 0) {
     // Bias towards crashes that interrupt accepted work and are followed by a restart, since only those test recovery.
     const weight = Math.ceil(faults.reduce((sum, one) => sum + one.weight, 0) / 2);
-    faults.push({ arbitrary: pointedCrash(busy, { ...bounds, everyFaultEnds: true }, 0), weight });
+    faults.push({
+      arbitrary: crashAtPoint(workPoints, { ...bounds, everyFaultEnds: true }, 0),
+      weight,
+    });
   }
   const records = points.flatMap(({ node, occurrences }) => {
-    const own = occurrences.filter(({ isRecord }) => isRecord);
-    return own.length === 0 ? [] : [{ node, occurrences: own }];
+    const writes = occurrences.filter(({ isRecord }) => isRecord);
+    return writes.length === 0 ? [] : [{ node, occurrences: writes }];
   });
   return {
     mixed:
       faults.length === 0
         ? fc.constant([])
         : fc
-            .uniqueArray(fc.oneof(...faults), { maxLength: atMost, selector: sameFault })
+            .uniqueArray(fc.oneof(...faults), { maxLength: atMost, selector: faultKey })
             .map((schedule) => schedule.toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1))),
-    forgetful:
+    crashAtWrite:
       records.length === 0 || atMost === 0
         ? undefined
-        : pointedCrash(records, { ...bounds, everyFaultEnds: true }, 0),
+        : crashAtPoint(records, { ...bounds, everyFaultEnds: true }, 0),
   };
 }
 
@@ -153,15 +156,15 @@ function defaultKinds(instance: Instance): readonly Fault['fault'][] {
 /** Whether the system declares that this kind of fault does not happen. Throws a UserError for an unknown kind. */
 export function isExcluded({ system }: Instance, kind: Fault['fault']): boolean {
   const { excludedFaults = [] } = system.fuzz ?? {};
-  const what = `fuzz.excludedFaults of "${system.name}"`;
+  const label = `fuzz.excludedFaults of "${system.name}"`;
   if (!Array.isArray(excludedFaults as unknown))
     throw new UserError(
-      `${what} is ${JSON.stringify(excludedFaults)}; it must be a list, such as ["partition"]`,
+      `${label} is ${JSON.stringify(excludedFaults)}; it must be a list, such as ["partition"]`,
     );
   for (const one of excludedFaults)
     if (!faultKinds.includes(one))
       throw new UserError(
-        `${what} names "${one}", which is not a known kind of fault${suggestion(one, faultKinds)}`,
+        `${label} names "${one}", which is not a known kind of fault${suggestion(one, faultKinds)}`,
       );
   return excludedFaults.includes(kind);
 }
@@ -185,11 +188,11 @@ function pointsOf(
   workload: Loops | undefined,
 ): readonly NodePoints[] {
   const { parameters } = instance;
-  const own = {
+  const runOptions = {
     ...(named === undefined ? {} : { scenario: named.name }),
     ...(workload === undefined ? {} : { workload }),
   };
-  const { trace } = runUntilStorm(system, { seed: 1, ...own, parameters, trace: true }).done;
+  const { trace } = runUntilStorm(system, { seed: 1, ...runOptions, parameters, trace: true }).done;
   const records = new Set(
     trace.flatMap(({ effects }) =>
       effects.flatMap((effect) => (effect.type === 'send' ? [] : (pointName(effect) ?? []))),
@@ -231,22 +234,22 @@ function pointsDuringWork(
 }
 
 /**
- * An arbitrary for a crash at one of the points. `more` is the number of occurrences allowed beyond those in the sample
+ * An arbitrary for a crash at one of the points. `extraOccurrences` is the number of occurrences allowed beyond those in the sample
  * run, since faults cause retransmissions.
  */
-function pointedCrash(
+function crashAtPoint(
   points: readonly NodePoints[],
-  span: Bounds,
-  more: number,
+  bounds: Bounds,
+  extraOccurrences: number,
 ): fc.Arbitrary<Fault> {
-  const whereOf = ({ node, occurrences }: NodePoints) =>
+  const locationArbitrary = ({ node, occurrences }: NodePoints) =>
     fc
       .oneof(
         ...occurrences.map(({ message, times }) =>
           fc.record(
             {
               moment: fc.constantFrom('before' as const, 'after' as const),
-              nth: fc.integer({ min: 1, max: times + more }),
+              nth: fc.integer({ min: 1, max: times + extraOccurrences }),
               message: fc.constant(message),
             },
             { noNullPrototype: true },
@@ -254,35 +257,35 @@ function pointedCrash(
         ),
       )
       .map((point) => ({ node, point }));
-  const where = fc.oneof(...points.map(whereOf));
-  const forMs = fc.integer({ min: 1, max: span.lastsAtMostMs });
-  const ending = fc
-    .tuple(where, forMs)
-    .map(([place, down]): Fault => ({ fault: 'crash', ...place, forMs: down }));
-  if (span.everyFaultEnds) return ending;
-  const permanent = where.map((place): Fault => ({ fault: 'crash', ...place }));
-  return fc.oneof({ withCrossShrink: true }, { arbitrary: ending, weight: 2 }, permanent);
+  const anyLocation = fc.oneof(...points.map(locationArbitrary));
+  const forMs = fc.integer({ min: 1, max: bounds.lastsAtMostMs });
+  const temporary = fc
+    .tuple(anyLocation, forMs)
+    .map(([location, downMs]): Fault => ({ fault: 'crash', ...location, forMs: downMs }));
+  if (bounds.everyFaultEnds) return temporary;
+  const permanent = anyLocation.map((location): Fault => ({ fault: 'crash', ...location }));
+  return fc.oneof({ withCrossShrink: true }, { arbitrary: temporary, weight: 2 }, permanent);
 }
 
 /**
  * The deduplication key of a fault. A schedule has at most one loss and one duplication fault, since a second would
  * only end the first early.
  */
-function sameFault(fault: Fault): string {
+function faultKey(fault: Fault): string {
   const { fault: kind } = fault;
   return kind === 'loss' || kind === 'duplication' ? kind : JSON.stringify(fault);
 }
 
-function validKinds(given: readonly Fault['fault'][]): readonly Fault['fault'][] {
-  for (const kind of given)
+function validateKinds(kinds: readonly Fault['fault'][]): readonly Fault['fault'][] {
+  for (const kind of kinds)
     if (!faultKinds.includes(kind))
       throw new UserError(
         `the schedules' kinds name "${kind}", which is not a known kind of fault${suggestion(kind, faultKinds)}`,
       );
-  return given;
+  return kinds;
 }
 
-function validCount(option: string, value: number, min: number): number {
+function validateCount(option: string, value: number, min: number): number {
   if (Number.isInteger(value) && value >= min) return value;
   throw new UserError(
     `the schedules' ${option} is ${value}; it must be a whole number, ${min} or more`,

@@ -65,32 +65,36 @@ interface Walk {
 }
 
 /**
- * Returns a function that replays decisions from the initial state, or from the last of the `known` states, and skips
+ * Returns a function that replays decisions from the initial state, or from the last of `prefixStates`, and skips
  * those that are not enabled. That function returns undefined if the path does not show the violation.
  */
 function createReplayer(instance: Instance, violated: TargetViolation, start: number) {
-  let tried = 0;
+  let appliedCount = 0;
   const first = initialState(instance, { start }).state;
-  return (decisions: readonly Decision[], known: readonly State[]): Walk | undefined => {
-    const states: State[] = known.length === 0 ? [first] : [...known];
-    const kept: Decision[] = decisions.slice(0, states.length - 1);
+  return (decisions: readonly Decision[], prefixStates: readonly State[]): Walk | undefined => {
+    const states: State[] = prefixStates.length === 0 ? [first] : [...prefixStates];
+    const applied: Decision[] = decisions.slice(0, states.length - 1);
     let state = states.at(-1) ?? first;
     let before = lastEvaluatedState(instance, states);
-    if (known.length === 0 && before !== undefined && isViolatedBy(violated, undefined, before))
+    if (
+      prefixStates.length === 0 &&
+      before !== undefined &&
+      isViolatedBy(violated, undefined, before)
+    )
       return { decisions: [], states };
-    for (const decision of decisions.slice(kept.length)) {
-      if (++tried > maxAppliedDecisions) return undefined;
-      const next = ignoringErrors(instance, state, decision);
+    for (const decision of decisions.slice(applied.length)) {
+      if (++appliedCount > maxAppliedDecisions) return undefined;
+      const next = tryApply(instance, state, decision);
       if (next === undefined) continue;
       state = next;
-      kept.push(decision);
+      applied.push(decision);
       states.push(state);
       if (openImmediateChoices(instance, state).length > 0) continue;
       const after = viewOf(instance, state);
-      if (isViolatedBy(violated, before, after)) return { decisions: kept, states };
+      if (isViolatedBy(violated, before, after)) return { decisions: applied, states };
       before = after;
     }
-    return endsInViolation(instance, states, violated) ? { decisions: kept, states } : undefined;
+    return endsInViolation(instance, states, violated) ? { decisions: applied, states } : undefined;
   };
 }
 
@@ -120,8 +124,10 @@ function endsInViolation(
 
 /** The view of the last state in which properties are evaluated. States with a pending immediate choice are skipped. */
 function lastEvaluatedState(instance: Instance, states: readonly State[]): View | undefined {
-  const judged = states.findLast((state) => openImmediateChoices(instance, state).length === 0);
-  return judged === undefined ? undefined : viewOf(instance, judged);
+  const lastEvaluated = states.findLast(
+    (state) => openImmediateChoices(instance, state).length === 0,
+  );
+  return lastEvaluated === undefined ? undefined : viewOf(instance, lastEvaluated);
 }
 
 function isViolatedBy(violated: TargetViolation, before: View | undefined, after: View): boolean {
@@ -131,7 +137,7 @@ function isViolatedBy(violated: TargetViolation, before: View | undefined, after
 }
 
 /** Applies the decision, and returns undefined if user code throws, since that is not the violation being shrunk. */
-function ignoringErrors(instance: Instance, state: State, decision: Decision): State | undefined {
+function tryApply(instance: Instance, state: State, decision: Decision): State | undefined {
   try {
     return applyIfEnabled(instance, state, decision);
   } catch (error) {

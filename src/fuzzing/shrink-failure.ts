@@ -4,7 +4,7 @@ import type { Decision } from '../model/relation/decision.ts';
 import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
-import { attempt, patientAttempt, thrown, tracedAttempt } from './attempt.ts';
+import { attempt, attemptWithLongHorizon, errorFailure, tracedAttempt } from './attempt.ts';
 import type { Batch } from './portfolio.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import { shrinkDecisions } from './shrink-decisions.ts';
@@ -26,7 +26,7 @@ export function shrinkFailure(
   if ('walk' in failure) return shrinkWalk(system, failure.walk, property);
   const { generated } = failure;
   const { instance } = situationOf(system, generated);
-  const run = batch.strategy === 'faults' ? attempt : patientAttempt;
+  const run = batch.strategy === 'faults' ? attempt : attemptWithLongHorizon;
   const traced = (one: GeneratedRun) => tracedAttempt(system, run(system, instance, one, true));
   const first = traced(generated);
   let messages = 0;
@@ -38,7 +38,12 @@ export function shrinkFailure(
   };
   let smallest: GeneratedRun;
   if (batch.strategy === 'faults') {
-    const shrunk = shrunkByFastCheck(scenarios(system, options), batch.seed, failure.index, fails);
+    const shrunk = shrinkWithFastCheck(
+      scenarios(system, options),
+      batch.seed,
+      failure.index,
+      fails,
+    );
     smallest = withoutRedundant(shrunk ?? generated, options.order, fails);
   } else {
     const order = options.order ?? system.fuzz?.order;
@@ -51,7 +56,7 @@ export function shrinkFailure(
  * Shrinks a run with fast-check. The batch is regenerated up to the failing run, since fast-check can shrink only
  * values that it has generated.
  */
-function shrunkByFastCheck(
+function shrinkWithFastCheck(
   arbitrary: fc.Arbitrary<GeneratedRun>,
   seed: number,
   index: number,
@@ -73,7 +78,7 @@ function shrunkByFastCheck(
 function withoutRedundant(
   generated: GeneratedRun,
   order: ScenarioOptions['order'] = 'declared',
-  fails: (less: GeneratedRun) => boolean,
+  fails: (candidate: GeneratedRun) => boolean,
 ): GeneratedRun {
   let smallest = generated;
   // Iterates backwards, because removing a process's last operation makes the previous one removable.
@@ -81,8 +86,8 @@ function withoutRedundant(
     for (let index = (smallest[part]?.length ?? 0) - 1; index >= 0; index--) {
       if (part === 'operations' && order === 'declared' && !isLastOfProcess(smallest, index))
         continue;
-      const less = { ...smallest, [part]: smallest[part]?.toSpliced(index, 1) };
-      if (fails(less)) smallest = less;
+      const candidate = { ...smallest, [part]: smallest[part]?.toSpliced(index, 1) };
+      if (fails(candidate)) smallest = candidate;
     }
   return smallest;
 }
@@ -94,7 +99,7 @@ function isLastOfProcess({ operations = [] }: GeneratedRun, index: number): bool
 
 function shrinkWalk(system: AnySystem, walk: GeneratedWalk, property: string): Counterexample {
   const instance = instanceOf(system, walk);
-  if (property !== thrown) {
+  if (property !== errorFailure) {
     const violated = instance.properties.find(({ name }) => name === property) as Property;
     const decisions = shrinkDecisions(instance, walk.decisions, violated, walk.start);
     return counterexampleOfWalk(instance, property, walk, { ...walk, decisions });

@@ -33,12 +33,12 @@ export function* smallerRuns(
 }
 
 /**
- * Shrinks greedily: repeatedly takes the first candidate from `smaller` that still fails, until none does or `maxTries`
+ * Shrinks greedily: repeatedly takes the first candidate from `shrinker` that still fails, until none does or `maxTries`
  * candidates have been tested.
  */
 export function minimize<T>(
   failing: T,
-  smaller: (value: T) => Iterable<T>,
+  shrinker: (value: T) => Iterable<T>,
   fails: (value: T) => boolean,
   maxTries: number,
 ): T {
@@ -46,7 +46,7 @@ export function minimize<T>(
   let tries = 0;
   for (let isSmaller = true; isSmaller; ) {
     isSmaller = false;
-    for (const candidate of smaller(smallest)) {
+    for (const candidate of shrinker(smallest)) {
       if (++tries > maxTries) return smallest;
       if (!fails(candidate)) continue;
       smallest = candidate;

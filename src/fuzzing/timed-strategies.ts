@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import seedrandom from 'seedrandom';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { type Attempt, attempt, patientAttempt } from './attempt.ts';
-import { configurationDrawer } from './configurations.ts';
+import { type Attempt, attempt, attemptWithLongHorizon } from './attempt.ts';
+import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import { type ScenarioOptions, scenarios } from './scenarios.ts';
@@ -29,7 +29,7 @@ export function faultsStrategy(
 const runsPerConfiguration = 3;
 
 export function nemesisStrategy(system: AnySystem, options: ScenarioOptions): Strategy {
-  const drawConfiguration = configurationDrawer(system, options);
+  const drawConfiguration = configurationGenerator(system, options);
   return function* (seed, runs, coverage) {
     const random = seedrandom.alea(`nemesis ${seed}`);
     let configuration = drawConfiguration(random);
@@ -38,14 +38,14 @@ export function nemesisStrategy(system: AnySystem, options: ScenarioOptions): St
         configuration = drawConfiguration(random);
       const generated = drawNemesisRun(configuration, random);
       yield runWithCoverage(coverage, () =>
-        patientAttempt(system, configuration.instance, generated, true),
+        attemptWithLongHorizon(system, configuration.instance, generated, true),
       );
     }
   };
 }
 
 function runWithCoverage(coverage: CoverageRecorder, run: () => Attempt): RunResult {
-  const { generated, done, broken, isStorm = false } = coverage.watched(run);
+  const { generated, done, broken, isStorm = false } = coverage.record(run);
   return {
     steps: coverage.add(done?.trace ?? []),
     properties: done?.properties ?? [],

@@ -17,7 +17,7 @@ import type { AnySystem } from '../model/system/system.ts';
 import type { PresetSettings } from '../simulator/faults/presets.ts';
 import type { Run } from '../simulator/options.ts';
 import { runFileOf, violationHeader } from '../simulator/run-file.ts';
-import { stuck, type TracedAttempt } from './attempt.ts';
+import { stuckFailure, type TracedAttempt } from './attempt.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import { shrinkDecisions } from './shrink-decisions.ts';
 import type { StrategyName } from './strategy.ts';
@@ -75,11 +75,13 @@ export function counterexampleOfRun(
   { generated: smallest, done, error }: TracedAttempt,
   first: Run,
 ): Counterexample {
-  const own = propertiesAndLemmas(system).find(({ name }) => name === property);
+  const definition = propertiesAndLemmas(system).find(({ name }) => name === property);
   const instance = withWorkload(instantiate(system, done.parameters), done);
   const all = done.trace.map(({ decision }) => decision);
   const decisions =
-    error === undefined ? shrinkDecisions(instance, all, (own ?? stuck) as never) : all;
+    error === undefined
+      ? shrinkDecisions(instance, all, (definition ?? stuckFailure) as never)
+      : all;
   return {
     property,
     ...(error === undefined ? {} : { error }),
@@ -95,7 +97,7 @@ export function counterexampleOfRun(
     runFile:
       decisions === all
         ? runFileOf(done)
-        : untimedFile(instance, runFileOf(done).header, own, decisions),
+        : untimedFile(instance, runFileOf(done).header, definition, decisions),
   };
 }
 
@@ -110,7 +112,7 @@ export function counterexampleOfWalk(
   const { system, parameters } = instance;
   const { decisions: all, assumes: _, ...settings } = smallest;
   const decisions = error?.before ?? all;
-  const own = instance.properties.find(({ name }) => name === property);
+  const definition = instance.properties.find(({ name }) => name === property);
   const header: RunHeader = {
     counterpoint: 'run',
     version: 1,
@@ -132,7 +134,7 @@ export function counterexampleOfWalk(
     workload: smallest.workload,
     decisions,
     shrunk: { from: sizeOfWalk(first), to: sizeOfWalk(smallest) },
-    runFile: untimedFile(instance, header, own, decisions),
+    runFile: untimedFile(instance, header, definition, decisions),
   };
 }
 
@@ -179,9 +181,9 @@ function untimedFile(
 ): RunFile {
   let { state } = initialState(instance, { start: header.start ?? 0 });
   for (const decision of decisions) ({ state } = apply(instance, state, decision));
-  const about = property === undefined ? {} : violationHeader(property, decisions.length);
+  const violationFields = property === undefined ? {} : violationHeader(property, decisions.length);
   const file: RunFile = {
-    header: { ...header, origin: 'fuzz', ...about },
+    header: { ...header, origin: 'fuzz', ...violationFields },
     decisions: decisions.map((decision) => ({ decision })),
     footer: { state: stateDigest(instance, state) },
   };
@@ -194,13 +196,13 @@ function untimedFile(
  * Whether a violation has a new cause. It is a duplicate if the run contains every kind of fault that a known violation
  * of the same property needs.
  */
-export function isOtherCause(
+export function isNewCause(
   property: string,
   faults: Schedule,
-  known: readonly Violation[],
+  existing: readonly Violation[],
 ): boolean {
   const kinds = new Set(faults.map(({ fault }) => fault));
-  return known.every(
+  return existing.every(
     (one) => one.property !== property || !one.faults.every(({ fault }) => kinds.has(fault)),
   );
 }

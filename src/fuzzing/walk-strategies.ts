@@ -8,8 +8,8 @@ import { viewOf } from '../model/relation/state-view.ts';
 import type { State } from '../model/system/state.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { createPropertyEvaluator } from '../simulator/property-evaluator.ts';
-import { thrown } from './attempt.ts';
-import { configurationDrawer } from './configurations.ts';
+import { errorFailure } from './attempt.ts';
+import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import { featuresOf } from './features.ts';
 import type { ScenarioOptions } from './scenarios.ts';
@@ -20,7 +20,7 @@ import { isWithinBoundary, startWalk, violatedNames, type WalkStart } from './wa
 const walksPerConfiguration = 20;
 
 export function walksStrategy(system: AnySystem, options: ScenarioOptions): Strategy {
-  const drawConfiguration = configurationDrawer(system, options);
+  const drawConfiguration = configurationGenerator(system, options);
   return function* (seed, runs, coverage) {
     const random = seedrandom.alea(`walks ${seed}`);
     let configuration = drawConfiguration(random);
@@ -54,11 +54,11 @@ interface CorpusEntry {
 /** The maximum length of a prefix in the corpus. Longer ones have long logs, which slow down every step. */
 const maxPrefix = 400;
 /** The share of guided walks that start in the initial state, with new operations. */
-const freshShare = 0.1;
+const freshWalkProbability = 0.1;
 
 /** Coverage-guided walks: keeps the path prefixes that reach new features, and branches from the least visited. */
 export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Strategy {
-  const drawConfiguration = configurationDrawer(system, options);
+  const drawConfiguration = configurationGenerator(system, options);
   return function* (seed, runs, coverage) {
     const random = seedrandom.alea(`guided ${seed}`);
     const configuration = drawConfiguration(random);
@@ -67,7 +67,8 @@ export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Str
       entry.weight = 1 / (++entry.visits) ** 2;
     };
     for (let count = 0; count < runs; count++) {
-      const parent = random() < freshShare ? undefined : pickWeighted([...corpus.values()], random);
+      const parent =
+        random() < freshWalkProbability ? undefined : pickWeighted([...corpus.values()], random);
       if (parent !== undefined) visit(parent);
       const start =
         parent === undefined ? startWalk(configuration, random) : branchFrom(parent.prefix);
@@ -111,7 +112,7 @@ function takeWalk(
     !one.hasOperations && instance.system.settled?.(viewOf(instance, now)) === true;
   const extend = (): void => {
     if (!judge(state)) return;
-    for (let settled = 0; steps.length < length && settled < settledSteps; ) {
+    for (let settledCount = 0; steps.length < length && settledCount < settledSteps; ) {
       const step = walk.step();
       if (step === undefined || !isWithinBoundary(instance, step.state)) return;
       const holds = judge(step.state);
@@ -119,18 +120,19 @@ function takeWalk(
       decisions.push(...step.decisions);
       if (!holds) return;
       onStep?.(step);
-      if (steps.length % 5 === 0) settled = isSettled(step.state, walk) ? settled + 5 : 0;
+      if (steps.length % 5 === 0) settledCount = isSettled(step.state, walk) ? settledCount + 5 : 0;
     }
   };
   try {
-    const properties = coverage.watched(() =>
+    const properties = coverage.record(() =>
       withoutClockOrRandom(() => {
         extend();
         return verdicts();
       }),
     );
-    const broken = violatedNames(properties);
-    const failure = broken.length === 0 ? undefined : { broken, walk: { ...header, decisions } };
+    const violated = violatedNames(properties);
+    const failure =
+      violated.length === 0 ? undefined : { broken: violated, walk: { ...header, decisions } };
     return { steps: coverage.add(steps), properties, failure };
   } catch {
     const isRecorded = steps.at(-1)?.decisions === walk.lastDecisions;
@@ -141,7 +143,7 @@ function takeWalk(
     return {
       steps: coverage.add(steps),
       properties: [],
-      failure: { broken: [thrown], walk: failing },
+      failure: { broken: [errorFailure], walk: failing },
     };
   }
 }

@@ -70,11 +70,11 @@ export function runWalk(system: AnySystem, walk: GeneratedWalk): WalkResult {
   };
 }
 
-/** Applies the enabled decisions up to the first violation. Each step that completes is appended to `taken`. */
+/** Applies the enabled decisions up to the first violation. Each step that completes is appended to `applied`. */
 export function followDecisions(
   instance: Instance,
   { start = 0, decisions }: GeneratedWalk,
-  taken: Decision[],
+  applied: Decision[],
 ): readonly PropertyVerdict[] {
   const { judge, verdicts } = createPropertyEvaluator(instance);
   return withoutClockOrRandom(() => {
@@ -89,7 +89,7 @@ export function followDecisions(
       if (openImmediateChoices(instance, state).length > 0) continue;
       if (!isWithinBoundary(instance, state)) break;
       holds = judge(state);
-      taken.push(...step.splice(0));
+      applied.push(...step.splice(0));
     }
     return verdicts();
   });
@@ -104,19 +104,20 @@ export function instanceOf(system: AnySystem, walk: Omit<GeneratedWalk, 'decisio
  * Applies the assumptions to the instance: it gets their timing, and properties whose `claimedUnder` conditions they
  * meet become unconditional.
  */
-function withAssumptions(instance: Instance, assumes: Assumptions | undefined): Instance {
-  if (assumes === undefined) return instance;
-  const { timing = instance.timing, faults } = assumes;
+function withAssumptions(instance: Instance, assumptions: Assumptions | undefined): Instance {
+  if (assumptions === undefined) return instance;
+  const { timing = instance.timing, faults } = assumptions;
   const properties = instance.properties.map((property) => {
-    const { claimedUnder: needs, ...claim } = property;
-    const applies = (needs?.timing ?? timing) === timing && (needs?.faults ?? faults) === faults;
+    const { claimedUnder: required, ...claim } = property;
+    const applies =
+      (required?.timing ?? timing) === timing && (required?.faults ?? faults) === faults;
     return applies ? claim : property;
   });
   return { ...instance, timing, properties };
 }
 
 /** The fraction of walks that test a conditional property, such as "without faults, all yes votes lead to a commit". */
-const conditionalShare = 0.1;
+const conditionalProbability = 0.1;
 
 function drawAssumptions(
   { properties, timing }: Instance,
@@ -128,7 +129,7 @@ function drawAssumptions(
     const isStronger = [undefined, 'synchronous', timing].includes(claimedUnder?.timing);
     return isSafety && isStronger ? (claimedUnder ?? []) : [];
   });
-  return conditions.length > 0 && random() < conditionalShare
+  return conditions.length > 0 && random() < conditionalProbability
     ? pick(conditions, random)
     : undefined;
 }
@@ -161,7 +162,7 @@ export interface WalkStart {
 }
 
 /** The bound on each kind of fault that the system tolerates. A check needs small bounds; a walk does not. */
-const manyFaults = 1000;
+const maxFaults = 1000;
 const noFaults: Scope = { loss: false, duplication: false };
 
 function boundsOf(instance: Instance): Scope {
@@ -171,8 +172,8 @@ function boundsOf(instance: Instance): Scope {
   return {
     loss: network.loss && allows('loss'),
     duplication: network.duplication && allows('duplication'),
-    crashes: allows('crash') ? manyFaults : 0,
-    failedWrites: failedWrites > 0 && allows('failed-write') ? manyFaults : 0,
+    crashes: allows('crash') ? maxFaults : 0,
+    failedWrites: failedWrites > 0 && allows('failed-write') ? maxFaults : 0,
     // These kinds keep the scope's bounds, because systems tolerate only a limited number of them.
     partitions: allows('partition') ? partitions : 0,
     lostForces: allows('lost-force') ? lostForces : 0,
@@ -182,28 +183,28 @@ function boundsOf(instance: Instance): Scope {
 
 export function startWalk(configuration: Configuration, random: Random): WalkStart {
   const { parameters, starts } = configuration.instance;
-  const assumes = drawAssumptions(configuration.instance, random);
+  const assumptions = drawAssumptions(configuration.instance, random);
   // Conditional properties assume the declared operations: without a request, a commit protocol correctly aborts.
   const { operations, workload }: WorkloadOptions =
-    assumes === undefined ? configuration.drawRun(random) : {};
+    assumptions === undefined ? configuration.drawRun(random) : {};
   const start = Math.floor(random() * starts.length);
   const loaded = withWorkload(configuration.instance, { operations, workload });
   const isListable = canListOperations(loaded);
   const instance = withAssumptions(
     isListable ? loaded : withWorkload(configuration.instance, { operations: [] }),
-    assumes,
+    assumptions,
   );
   const header = {
     parameters,
     ...(isListable ? workload && { workload } : { operations: [] }),
     ...(operations && { operations }),
     ...(start > 0 && { start }),
-    ...(assumes && { assumes }),
+    ...(assumptions && { assumes: assumptions }),
   };
   const options = {
     scope: fullScope(
       {},
-      assumes?.faults === 'none' ? noFaults : boundsOf(instance),
+      assumptions?.faults === 'none' ? noFaults : boundsOf(instance),
       instance.network,
     ),
     timing: instance.timing === 'synchronous' ? 'synchronous' : 'asynchronous',

@@ -55,7 +55,7 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
       options,
       longer,
       unbounded,
-      parameters: own = {},
+      parameters: bugParameters = {},
       real,
     }) => {
       test.each(bugs)(
@@ -96,7 +96,7 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
       );
 
       test('the correct protocol passes as many runs', () => {
-        const parameters = real ?? { votes: 'any', ...own };
+        const parameters = real ?? { votes: 'any', ...bugParameters };
         const { verdict, runs } = fuzz(system, { ...options, parameters, strategies: ['faults'] });
         expect([verdict, runs]).toEqual(['holds', options.runs]);
       });

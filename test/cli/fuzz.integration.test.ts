@@ -31,9 +31,16 @@ describe('fuzz --json', () => {
     );
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const document = JSON.parse(out) as Record<string, unknown>;
-    const contract = ['version', 'system', 'runs', 'verdict', 'violations', 'coverage'];
-    const more = ['scenario', 'parameters', 'seed', 'properties', 'strategies', 'truncatedRuns'];
-    expect(Object.keys(document).sort()).toEqual([...contract, ...more].sort());
+    const contractKeys = ['version', 'system', 'runs', 'verdict', 'violations', 'coverage'];
+    const extraKeys = [
+      'scenario',
+      'parameters',
+      'seed',
+      'properties',
+      'strategies',
+      'truncatedRuns',
+    ];
+    expect(Object.keys(document).sort()).toEqual([...contractKeys, ...extraKeys].sort());
     expect(document).toMatchObject({
       system: 'two-phase-commit',
       runs: 20,
@@ -107,9 +114,9 @@ describe('fuzz', () => {
   });
 
   test('the printed test runs, and fails until the bug is fixed', async () => {
-    const own = createUserFolder();
+    const userFolder = createUserFolder();
     try {
-      const system = own.file(
+      const system = userFolder.file(
         'broken.ts',
         `import { invariant, variant } from 'counterpoint';
          import { twoPhaseCommit } from 'counterpoint/protocols';
@@ -121,8 +128,8 @@ describe('fuzz', () => {
         splitArguments(`fuzz ${system} --runs 20 --out ${join(system, '..', 'kept')}`),
       );
       const printed = out.split('Regression test:\n\n')[1]?.split(/\nmachine +states/)[0] ?? '';
-      const file = own.file('kept.test.ts', printed);
-      own.file(
+      const file = userFolder.file('kept.test.ts', printed);
+      userFolder.file(
         'vitest.config.ts',
         `const conditions = ['counterpoint-source', 'module', 'node', 'development|production'];
          export default { resolve: { conditions }, ssr: { resolve: { conditions } } };`,
@@ -139,16 +146,16 @@ describe('fuzz', () => {
       expect(text).toContain('nobody commits, found by fuzzing');
       expect(text).toMatch(/\+ +"verdict": "violated"/);
     } finally {
-      own.remove();
+      userFolder.remove();
     }
   });
 
   test('the result does not depend on the number of threads', async () => {
-    const fuzzed = (workers: number) =>
+    const fuzzWith = (workers: number) =>
       counterpoint(splitArguments(`fuzz two-phase-commit --runs 250 --json --workers ${workers}`), {
         hasThreads: true,
       });
-    const [one, two] = [await fuzzed(1), await fuzzed(2)];
+    const [one, two] = [await fuzzWith(1), await fuzzWith(2)];
     expect(JSON.parse(one.out).strategies).toHaveProperty('guided');
     expect(two).toEqual(one);
   });

@@ -38,10 +38,10 @@ function goodShares(system: AnySystem, policy: string, seed: number) {
       if (effect.name === 'invoked') requested.set(call, atUs / 1000);
       const at = requested.get(call) ?? 0;
       // The last second and a half, which begins two seconds after the trigger has ended.
-      const when = at < 900 ? 'before' : at > 3500 ? 'after' : undefined;
-      if (when === undefined) continue;
-      if (effect.name === 'invoked') all[when]++;
-      if (effect.name === 'returned' && atUs / 1000 - at <= 1000) good[when]++;
+      const phase = at < 900 ? 'before' : at > 3500 ? 'after' : undefined;
+      if (phase === undefined) continue;
+      if (effect.name === 'invoked') all[phase]++;
+      if (effect.name === 'returned' && atUs / 1000 - at <= 1000) good[phase]++;
     }
   return { before: good.before / all.before, after: good.after / all.after };
 }

@@ -83,14 +83,14 @@ test('a property test of a hundred runs finds what a crash between an effect and
     const holds = fc.property(
       schedules(naive),
       fc.nat(),
-      (faults, chance) => run(naive, { seed: chance, faults }).verdict === 'holds',
+      (faults, runSeed) => run(naive, { seed: runSeed, faults }).verdict === 'holds',
     );
     expect(fc.check(holds, { seed, endOnFailure: true }).failed, `seed ${seed}`).toBe(true);
   }
 });
 
 test('only crashes and cuts are forever; every other fault is over long before the horizon', () => {
-  const ends = fc
+  const endTimes = fc
     .sample(schedules(kvRaft as AnySystem), { seed: 1, numRuns: 1000 })
     .flat()
     .filter(({ fault }) => !['crash', 'partition', 'clock-jump'].includes(fault))
@@ -106,8 +106,8 @@ test('only crashes and cuts are forever; every other fault is over long before t
       };
       return atMs + ((repeat?.times ?? 1) - 1) * (repeat?.everyMs ?? 0) + forMs;
     });
-  expect(ends.length).toBeGreaterThan(100);
-  expect(Math.max(...ends)).toBeLessThanOrEqual(2000);
+  expect(endTimes.length).toBeGreaterThan(100);
+  expect(Math.max(...endTimes)).toBeLessThanOrEqual(2000);
 });
 
 describe('a run in which something is thrown', () => {

@@ -25,7 +25,7 @@ const leaky = variant(tillSystem, 'leaky', {
   provide: { till: { guards: { isBroken: () => true } } },
 });
 
-function passages({ trace }: Run): number {
+function countPassed({ trace }: Run): number {
   return trace.flatMap(({ effects }) => effects).filter((one) => 'passed' in one).length;
 }
 
@@ -37,20 +37,22 @@ describe('operations', () => {
       expect(JSON.parse(JSON.stringify(planned))).toEqual(planned);
       lengths.add(planned.length);
       for (const process of ['c1', 'c2']) {
-        const own = planned.filter((one) => one.process === process);
-        expect(own.map(({ operation }) => operation.type)).toEqual(names.slice(0, own.length));
+        const processOperations = planned.filter((one) => one.process === process);
+        expect(processOperations.map(({ operation }) => operation.type)).toEqual(
+          names.slice(0, processOperations.length),
+        );
       }
     }
     expect([...lengths].sort()).toEqual([0, 1, 2, 3, 4, 5, 6]);
   });
 
   test('in any order reach what the declared order cannot', () => {
-    const debts = (order: 'declared' | 'any'): number =>
+    const countOverdrafts = (order: 'declared' | 'any'): number =>
       fc
         .sample(scenarios(tillSystem, { order, atMost: 0 }), { seed: 1, numRuns: 100 })
         .filter((one) => run(tillSystem, one).verdict === 'violated').length;
-    expect(debts('declared')).toBe(0);
-    expect(debts('any')).toBeGreaterThan(10);
+    expect(countOverdrafts('declared')).toBe(0);
+    expect(countOverdrafts('any')).toBeGreaterThan(10);
   });
 
   test('refuse an order that there is not', () => {
@@ -60,9 +62,9 @@ describe('operations', () => {
 
 describe('fuzz', () => {
   test('the same seed fuzzes alike, another one does not', () => {
-    const once = (seed: number): FuzzResult => fuzz(leaky, { seed, runs: 30 });
-    expect(once(3)).toEqual(once(3));
-    expect(once(3).coverage).not.toEqual(once(4).coverage);
+    const fuzzWithSeed = (seed: number): FuzzResult => fuzz(leaky, { seed, runs: 30 });
+    expect(fuzzWithSeed(3)).toEqual(fuzzWithSeed(3));
+    expect(fuzzWithSeed(3).coverage).not.toEqual(fuzzWithSeed(4).coverage);
   });
 
   test('shrinks to the operations and decisions that it takes, and no fault', () => {
@@ -107,9 +109,9 @@ describe('fuzz', () => {
   });
 
   test('stopped early it is unknown, with the runs that were made', () => {
-    const work = fuzzing(twoPhaseCommit, { runs: 100 });
-    work.next();
-    const { value } = work.next(true) as { value: FuzzResult };
+    const fuzzTask = fuzzing(twoPhaseCommit, { runs: 100 });
+    fuzzTask.next();
+    const { value } = fuzzTask.next(true) as { value: FuzzResult };
     expect([value.verdict, value.runs]).toEqual(['unknown', 10]);
     expect(new Set(value.properties.map(({ verdict }) => verdict))).toEqual(new Set(['unknown']));
   });
@@ -124,8 +126,8 @@ describe('fuzz', () => {
     [{ runs: 0 }, /number of runs is 0/],
     [{ scenario: 'nonesuch' }, /nonesuch/],
     [{ faults: 'nonesuch' }, /nonesuch/],
-  ])('refuses %j in one sentence', (options, words) => {
-    expect(() => fuzz(twoPhaseCommit as AnySystem, options)).toThrow(words);
+  ])('refuses %j in one sentence', (options, pattern) => {
+    expect(() => fuzz(twoPhaseCommit as AnySystem, options)).toThrow(pattern);
   });
 });
 
@@ -151,19 +153,19 @@ describe('coverage', () => {
   });
 
   test('looking changes no run, and tells what a run went through', () => {
-    const { watched } = recordCoverage(instantiate(tillSystem));
+    const { record: watched } = recordCoverage(instantiate(tillSystem));
     for (let seed = 0; seed < 10; seed++) {
       const plain = run(tillSystem, { seed, trace: true });
       const seen = watched(() => run(tillSystem, { seed, trace: true }));
       expect(seen.digest).toBe(plain.digest);
-      expect(passages(plain)).toBe(0);
-      expect(passages(seen)).toBeGreaterThan(0);
+      expect(countPassed(plain)).toBe(0);
+      expect(countPassed(seen)).toBeGreaterThan(0);
     }
   });
 });
 
 /** Becomes leader after 100 ms without a heartbeat from the other node. */
-const watching = createMachine({
+const backupMachine = createMachine({
   id: 'backup',
   initial: 'watching',
   states: {
@@ -171,7 +173,7 @@ const watching = createMachine({
     leading: {},
   },
 });
-const beating = createMachine({
+const primaryMachine = createMachine({
   id: 'primary',
   initial: 'beats',
   states: {
@@ -186,8 +188,8 @@ test('under timed timing no timer fires earlier than in the run that was found',
   const system = defineSystem({
     name: 'failover',
     nodes: () => ({
-      primary: defineProcess({ machine: beating }),
-      backup: defineProcess({ machine: watching }),
+      primary: defineProcess({ machine: primaryMachine }),
+      backup: defineProcess({ machine: backupMachine }),
     }),
     timing: 'timed',
     properties: ({ invariant }) => [

@@ -31,13 +31,13 @@ describe('operations of loops', () => {
   test('are data that a run takes: what arrives with times, in their order, the rest with gaps', () => {
     for (const planned of sampled) {
       expect(JSON.parse(JSON.stringify(planned))).toEqual(planned);
-      const arriving = planned.filter(({ process }) => process === 'c1');
-      const times = arriving.map(({ atMs = -1 }) => atMs);
+      const clientOperations = planned.filter(({ process }) => process === 'c1');
+      const times = clientOperations.map(({ atMs = -1 }) => atMs);
       expect(times.every((time) => time >= 50)).toBe(true);
       expect(times).toEqual(times.toSorted((a, b) => a - b));
       expect(
-        arriving.map(({ operation }) => (operation as unknown as { call: string }).call),
-      ).toEqual(arriving.map((_, index) => `c1#${index + 1}`));
+        clientOperations.map(({ operation }) => (operation as unknown as { call: string }).call),
+      ).toEqual(clientOperations.map((_, index) => `c1#${index + 1}`));
       const others = planned.filter(({ process }) => process === 'c2');
       expect(others.length).toBeLessThanOrEqual(2);
       for (const { afterMs, atMs } of others)
@@ -76,11 +76,11 @@ describe('operations of loops', () => {
     });
     const planned = all.find(({ length }) => length > 5) ?? [];
     expect(planned[0]).toMatchObject({ process: 'client1', atMs: expect.any(Number) });
-    const made = fc.sample(scenarios(serviceSystem, { scenario: 'quiet' }), {
+    const generated = fc.sample(scenarios(serviceSystem, { scenario: 'quiet' }), {
       seed: 4,
       numRuns: 5,
     });
-    for (const one of made) expect(run(serviceSystem, one).verdict).not.toBe('unknown');
+    for (const one of generated) expect(run(serviceSystem, one).verdict).not.toBe('unknown');
   });
 
   test('refuse a bound that is none', () => {

@@ -81,61 +81,61 @@ const withGuard = (name: string, isNewer: (args: never) => boolean) =>
   variant(register, name, { provide: { store: { guards: { isNewer } as never } } });
 
 /** This bug needs a message that is two seconds late, which a few short faults never cause. */
-const careless = withGuard('careless', () => true);
+const acceptsStale = withGuard('careless', () => true);
 
-const firstOf = (system: AnySystem, options: Parameters<typeof fuzz>[1]): Violation =>
+const firstViolation = (system: AnySystem, options: Parameters<typeof fuzz>[1]): Violation =>
   fuzz(system, options).violations[0] as Violation;
 
 describe('a bug that needs a very late message', () => {
   test('is missed by the strategy `faults`, and found with default settings', () => {
-    expect(fuzz(careless, { strategies: ['faults'] })).toMatchObject({
+    expect(fuzz(acceptsStale, { strategies: ['faults'] })).toMatchObject({
       verdict: 'holds',
       runs: 200,
     });
-    const { verdict, runs } = fuzz(careless);
+    const { verdict, runs } = fuzz(acceptsStale);
     expect(verdict).toBe('violated');
     expect(runs).toBeLessThan(1000);
   });
 
   test.each(['nemesis', 'walks', 'guided'] as const)('is found and shrunk by %s', (strategy) => {
     const options = { strategies: [strategy], runs: 150 };
-    const found = firstOf(careless, options);
+    const found = firstViolation(acceptsStale, options);
     expect(found).toMatchObject({ property: 'no rollback', strategy });
     // The minimum is three timeouts and two deliveries. A later pair of versions needs more timeouts.
     expect(found.decisions.filter(({ type }) => type !== 'fire')).toHaveLength(2);
-    expect(replay(careless, found.runFile)).toMatchObject({
+    expect(replay(acceptsStale, found.runFile)).toMatchObject({
       same: true,
       violated: ['no rollback'],
     });
-    expect(firstOf(careless, options)).toEqual(found);
+    expect(firstViolation(acceptsStale, options)).toEqual(found);
     expect(fuzz(register, options).verdict).toBe('holds');
   });
 
   test('gives a walk that fails until the bug is fixed', () => {
-    const { walk = { decisions: [] } } = firstOf(careless, { strategies: ['walks'] });
-    expect(runWalk(careless, walk).verdict).toBe('violated');
+    const { walk = { decisions: [] } } = firstViolation(acceptsStale, { strategies: ['walks'] });
+    expect(runWalk(acceptsStale, walk).verdict).toBe('violated');
     expect(runWalk(register, walk).verdict).toBe('holds');
     const impossible = { type: 'restart', node: 'store', tail: 0 } as const;
     const longer = { ...walk, decisions: [impossible, ...walk.decisions] };
-    expect(runWalk(careless, longer).decisions).toEqual(walk.decisions);
+    expect(runWalk(acceptsStale, longer).decisions).toEqual(walk.decisions);
   });
 
   test('is found and shrunk by fast-check', () => {
     const isSafe = fc.property(
-      walks(careless),
-      (one) => runWalk(careless, one).verdict === 'holds',
+      walks(acceptsStale),
+      (one) => runWalk(acceptsStale, one).verdict === 'holds',
     );
     const [walk] = fc.check(isSafe, { seed: 1 }).counterexample ?? [];
     expect(walk?.decisions.filter(({ type }) => type !== 'fire')).toHaveLength(2);
     const survives = fc.property(
-      nemesisRuns(careless),
-      (one) => run(careless, one).verdict !== 'violated',
+      nemesisRuns(acceptsStale),
+      (one) => run(acceptsStale, one).verdict !== 'violated',
     );
     const [options] = fc.check(survives, { seed: 1, numRuns: 300 }).counterexample ?? [];
     if (options === undefined) throw new Error('fast-check found no counterexample');
     for (const index of options.faults.keys())
       expect(
-        run(careless, { ...options, faults: options.faults.toSpliced(index, 1) }).verdict,
+        run(acceptsStale, { ...options, faults: options.faults.toSpliced(index, 1) }).verdict,
       ).not.toBe('violated');
   });
 });
@@ -148,7 +148,7 @@ test('an exception in a walk is a violation, whose run file ends before it', () 
       return true;
     },
   );
-  const found = firstOf(throwing, { strategies: ['walks'] });
+  const found = firstViolation(throwing, { strategies: ['walks'] });
   expect(found).toMatchObject({
     property: 'error',
     error: expect.stringContaining('out of order'),
@@ -165,14 +165,14 @@ test('a conditional claim is evaluated only under its conditions', () => {
   const alwaysAborts = variant(twoPhaseCommit, 'always-aborts', {
     provide: { coordinator: { guards: { allVotedYes: () => false } } },
   }) as AnySystem;
-  const { runFile, walk = { decisions: [] } } = firstOf(alwaysAborts, options);
+  const { runFile, walk = { decisions: [] } } = firstViolation(alwaysAborts, options);
   expect(replay(alwaysAborts, runFile).violated).toEqual(['AC4 non-triviality']);
   expect(runWalk(alwaysAborts, walk).verdict).toBe('violated');
   expect(runWalk(twoPhaseCommit as AnySystem, walk).verdict).toBe('holds');
 });
 
 describe('declared parameters', () => {
-  const lenient = variant(careless, 'lenient', { fuzz: { parameters: { lag: [9] } } });
+  const lenient = variant(acceptsStale, 'lenient', { fuzz: { parameters: { lag: [9] } } });
   const lags = (system: AnySystem, parameters = {}) =>
     new Set(
       fc
@@ -207,15 +207,15 @@ test('excluded faults are generated by no strategy', () => {
   const system = variant(twoPhaseCommit, 'calm', {
     fuzz: { excludedFaults: ['crash', 'duplication'] },
   }) as AnySystem;
-  const sampled = { seed: 1, numRuns: 60 };
+  const sampleOptions = { seed: 1, numRuns: 60 };
   const timed = [
-    ...fc.sample(schedules(system), sampled),
-    ...fc.sample(nemesisRuns(system), sampled).map(({ faults }) => faults),
+    ...fc.sample(schedules(system), sampleOptions),
+    ...fc.sample(nemesisRuns(system), sampleOptions).map(({ faults }) => faults),
   ];
   const kinds = timed.flat().map(({ fault }) => fault);
   expect(kinds).toContain('partition');
   expect(kinds.filter((kind) => kind === 'crash' || kind === 'duplication')).toEqual([]);
-  expect(JSON.stringify(fc.sample(walks(system), sampled))).not.toMatch(/crash|duplicate/);
+  expect(JSON.stringify(fc.sample(walks(system), sampleOptions))).not.toMatch(/crash|duplicate/);
   const misspelt = variant(register, 'wrong', {
     fuzz: { excludedFaults: ['partitions' as never] },
   });

@@ -30,7 +30,8 @@ const nodes = (count: number, network: NetworkOptions = {}) =>
 const sample = (arbitrary: fc.Arbitrary<Schedule>, numRuns = 500) =>
   fc.sample(arbitrary, { seed: 1, numRuns });
 /** The duration of a fault; undefined if it is permanent. */
-const lasting = (fault: Fault): number | undefined => ('forMs' in fault ? fault.forMs : undefined);
+const durationOf = (fault: Fault): number | undefined =>
+  'forMs' in fault ? fault.forMs : undefined;
 const kindsIn = (all: readonly Schedule[]) =>
   [...new Set(all.flat().map(({ fault }) => fault))].sort();
 
@@ -43,7 +44,7 @@ test('every schedule is legal for the system, and is plain data', () => {
 });
 
 test('crash points come first, then faults in the order of their times, in whole milliseconds', () => {
-  let pointed = 0;
+  let crashPointCount = 0;
   for (const faults of sample(schedules(twoPhaseCommit))) {
     expect(faults.length).toBeLessThanOrEqual(3);
     const times = faults.map(({ atMs }) => atMs ?? -1);
@@ -51,19 +52,19 @@ test('crash points come first, then faults in the order of their times, in whole
     for (const fault of faults) {
       if (fault.atMs !== undefined) continue;
       expect(fault).toMatchObject({ fault: 'crash', point: { message: expect.any(String) } });
-      pointed++;
+      crashPointCount++;
     }
     for (const time of [
       ...times.filter((at) => at >= 0),
-      ...faults.map((fault) => lasting(fault) ?? 1),
+      ...faults.map((fault) => durationOf(fault) ?? 1),
     ])
       expect(Number.isInteger(time) && time >= 0 && time <= 500).toBe(true);
   }
-  expect(pointed).toBeGreaterThan(100);
+  expect(crashPointCount).toBeGreaterThan(100);
 });
 
 /** The faults that affect only timing. */
-const timely = [
+const timingFaults = [
   'clock-drift',
   'clock-jump',
   'clock-offset',
@@ -76,12 +77,12 @@ const timely = [
 ];
 
 test('the kinds are what the system promises to survive, unless others are asked for', () => {
-  const kindsOf = (network: NetworkOptions, more: object = {}) =>
-    kindsIn(sample(schedules(variant(nodes(2, network), 'other', more))));
+  const kindsOf = (network: NetworkOptions, overrides: object = {}) =>
+    kindsIn(sample(schedules(variant(nodes(2, network), 'other', overrides))));
   const synchronous = { timing: 'synchronous' } as const;
   expect(kindsOf({}, synchronous)).toEqual(['crash', 'partition']);
   expect(kindsOf({ loss: true }, synchronous)).toEqual(['crash', 'loss', 'partition']);
-  expect(kindsOf({})).toEqual(['crash', 'partition', ...timely].sort());
+  expect(kindsOf({})).toEqual(['crash', 'partition', ...timingFaults].sort());
   expect(kindsOf({}, { ...synchronous, scope: { lostForces: 1 } })).toContain('lost-force');
   expect(kindsIn(sample(schedules(nodes(2), { kinds: ['duplication'] })))).toEqual(['duplication']);
 });
@@ -97,9 +98,10 @@ test.each(faultKinds)('%s is generated when it is asked for, legal and plain', (
   // for a process to emit a mark or to crash.
   const left = ['point', 'loseDisk', 'nodes', 'mark', 'takesMs', 'untilCrash'];
   const fields = Object.keys(catalogue[kind].fields).filter((field) => !left.includes(field));
-  const given = new Set(all.flat().flatMap((fault) => Object.keys(fault)));
+  const usedFields = new Set(all.flat().flatMap((fault) => Object.keys(fault)));
   const links = kind === 'partition' || kind === 'hold' ? ['links'] : [];
-  for (const field of fields.filter((one) => !links.includes(one))) expect(given).toContain(field);
+  for (const field of fields.filter((one) => !links.includes(one)))
+    expect(usedFields).toContain(field);
 });
 
 test.each(faultKinds)('%s shrinks to one fault of few fields, early and mild', (kind) => {
@@ -121,32 +123,32 @@ test.each(faultKinds)('%s shrinks to one fault of few fields, early and mild', (
 });
 
 test('disks are lost only where somebody asks for it', () => {
-  const losing = (options: object): number =>
+  const countLosses = (options: object): number =>
     sample(schedules(twoPhaseCommit, options))
       .flat()
       .filter((fault) => fault.fault === 'crash' && fault.loseDisk === true).length;
-  expect(losing({})).toBe(0);
-  expect(losing({ diskLosses: true })).toBeGreaterThan(10);
+  expect(countLosses({})).toBe(0);
+  expect(countLosses({ diskLosses: true })).toBeGreaterThan(10);
 });
 
 test('a single node is never cut off from itself', () => {
   const alone = kindsIn(sample(schedules(nodes(1))));
-  expect(alone).toEqual(['crash', ...timely].filter((kind) => kind !== 'hold').sort());
+  expect(alone).toEqual(['crash', ...timingFaults].filter((kind) => kind !== 'hold').sort());
   expect(sample(schedules(nodes(1), { kinds: ['partition'] }), 5)).toEqual([[], [], [], [], []]);
 });
 
 test('the parameters decide which nodes there are', () => {
-  const named = (faults: readonly Fault[]) =>
+  const crashedNodes = (faults: readonly Fault[]) =>
     faults.flatMap((fault) => (fault.fault === 'crash' ? [fault.node] : []));
   const small = sample(schedules(nodes(9), { parameters: { nodes: 2 }, kinds: ['crash'] }));
-  expect([...new Set(small.flatMap(named))].sort()).toEqual(['n1', 'n2']);
+  expect([...new Set(small.flatMap(crashedNodes))].sort()).toEqual(['n1', 'n2']);
 });
 
 test('every fault ends when asked, and some are forever otherwise', () => {
-  const endless = (all: readonly Schedule[]) =>
-    all.flat().filter((fault) => lasting(fault) === undefined).length;
-  expect(endless(sample(schedules(twoPhaseCommit, { everyFaultEnds: true })))).toBe(0);
-  expect(endless(sample(schedules(twoPhaseCommit)))).toBeGreaterThan(0);
+  const permanentFaults = (all: readonly Schedule[]) =>
+    all.flat().filter((fault) => durationOf(fault) === undefined).length;
+  expect(permanentFaults(sample(schedules(twoPhaseCommit, { everyFaultEnds: true })))).toBe(0);
+  expect(permanentFaults(sample(schedules(twoPhaseCommit)))).toBeGreaterThan(0);
 });
 
 test('the same seed generates the same schedules', () => {
@@ -181,9 +183,9 @@ test('a mistake in an option is told in one sentence', () => {
 });
 
 test('a boundary says which nodes do not fail, and nothing where it reads a process that is down', () => {
-  const counting = setup({}).createMachine({ id: 'counting', context: { count: 0 } });
+  const counterMachine = setup({}).createMachine({ id: 'counting', context: { count: 0 } });
   const crashed = (boundary: (view: View) => boolean): readonly string[] => {
-    const process = defineProcess({ machine: counting });
+    const process = defineProcess({ machine: counterMachine });
     const bounded = defineSystem({
       name: 'bounded',
       nodes: () => ({ a: process, b: process }),

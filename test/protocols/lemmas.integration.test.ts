@@ -5,7 +5,7 @@ import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { assign } from 'xstate';
 import { checkStages } from '../../src/cli/arguments/built-in-stages.ts';
-import { configurationDrawer } from '../../src/fuzzing/configurations.ts';
+import { configurationGenerator } from '../../src/fuzzing/configurations.ts';
 import type { StrategyName } from '../../src/fuzzing/strategy.ts';
 import { builtInSystem, builtInSystems } from '../../src/patterns/registry.ts';
 import type { RuleArgs } from '../../src/protocols/logs/raft/core/state.ts';
@@ -22,7 +22,7 @@ const withLemmas = builtInSystems()
 
 test.for(withLemmas)('%s is fuzzed with its lemmas', (name) => {
   const system = builtInSystem(name) as AnySystem;
-  const drawConfiguration = configurationDrawer(system, {});
+  const drawConfiguration = configurationGenerator(system, {});
   const random = seedrandom.alea(name);
   const sampled = Array.from({ length: 12 }, () => drawConfiguration(random).instance.parameters);
   expect(sampled.map(({ lemmas }) => lemmas)).toContain(true);

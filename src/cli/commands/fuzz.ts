@@ -36,17 +36,21 @@ export interface FuzzArguments {
   readonly json?: boolean;
 }
 
-export async function fuzzCommand(typed: string, given: FuzzArguments, io: Io): Promise<ExitCode> {
-  const { json = false, out = 'violations' } = given;
-  const named = await namedSystem(typed, io.cwd);
-  const system = requireMachines(named);
+export async function fuzzCommand(
+  specifier: string,
+  flags: FuzzArguments,
+  io: Io,
+): Promise<ExitCode> {
+  const { json = false, out = 'violations' } = flags;
+  const subject = await namedSystem(specifier, io.cwd);
+  const system = requireMachines(subject);
   try {
-    const faults = await faultsArgument(given.faults, io);
+    const faults = await faultsArgument(flags.faults, io);
     await assertFolder(out, io);
-    const result = withReportedVerdict(await runFuzzer(system, typed, given, faults, io));
+    const result = withReportedVerdict(await runFuzzer(system, specifier, flags, faults, io));
     const saved: SavedViolation[] = [];
     for (const violation of result.violations) {
-      const runFile = withOrigin(violation.runFile, named);
+      const runFile = withOrigin(violation.runFile, subject);
       const file = await writeNewRunFile(out, `${system.name} ${violation.property}`, runFile, io);
       saved.push({
         ...violation,
@@ -54,41 +58,41 @@ export async function fuzzCommand(typed: string, given: FuzzArguments, io: Io): 
         story: story(replay(system, violation.runFile), { width: io.width }),
       });
     }
-    const command = commandOf(named, given, io);
+    const command = commandOf(subject, flags, io);
     io.out(
       json
         ? jsonDocument(fuzzJson(result, saved))
         : fuzzText(result, saved, {
             system,
             command,
-            typed,
-            isModule: named.module !== undefined,
-            isCode: named.isCode === true,
+            typed: specifier,
+            isModule: subject.module !== undefined,
+            isCode: subject.isCode === true,
             io,
           }),
     );
     return exitCodeByVerdict[result.verdict];
   } catch (error) {
-    throw asUserError(named, error);
+    throw asUserError(subject, error);
   }
 }
 
 async function runFuzzer(
   system: AnySystem,
-  typed: string,
-  given: FuzzArguments,
+  specifier: string,
+  flags: FuzzArguments,
   faults: string | Schedule | undefined,
   io: Io,
 ): Promise<FuzzResult> {
   const { runCampaign } = await importFuzzing();
-  const { runs, seed, scenario, set: parameters, workers, json = false } = given;
-  const workload = await workloadArgument(given.workload, io);
+  const { runs, seed, scenario, set: parameters, workers, json = false } = flags;
+  const workload = await workloadArgument(flags.workload, io);
   if ('operations' in workload)
     throw new UserError(
-      `${given.workload} is a list of operations, but fuzzing generates its own; use a workload with loops, or ` +
+      `${flags.workload} is a list of operations, but fuzzing generates its own; use a workload with loops, or ` +
         'put the list into a scenario',
     );
-  const strategies = given.strategies
+  const strategies = flags.strategies
     ?.split(',')
     .map((name) => name.trim()) as FuzzOptions['strategies'];
   const options: FuzzOptions = {
@@ -101,17 +105,17 @@ async function runFuzzer(
     ...(strategies === undefined ? {} : { strategies }),
   };
   const line = statusLine(io, json);
-  const began = performance.now();
-  const progress = ({ runs: done, of, violations }: FuzzProgress): void => {
-    const seconds = (performance.now() - began) / 1000;
+  const startedAt = performance.now();
+  const progress = ({ runs: completed, of, violations }: FuzzProgress): void => {
+    const seconds = (performance.now() - startedAt) / 1000;
     const total = `${runs === undefined ? 'about ' : ''}${pluralize(of, 'run')}`;
     line.show(
       () =>
-        `${formatCount(done)} of ${total}, ${progressBar(done / of)}, ${pluralize(violations, 'violation')}, ${Math.round((seconds / done) * (of - done))} s left`,
+        `${formatCount(completed)} of ${total}, ${progressBar(completed / of)}, ${pluralize(violations, 'violation')}, ${Math.round((seconds / completed) * (of - completed))} s left`,
     );
   };
   try {
-    return await runCampaign({ system, typed, options, workers, progress }, io);
+    return await runCampaign({ system, typed: specifier, options, workers, progress }, io);
   } finally {
     line.end();
   }
@@ -136,16 +140,16 @@ function withOrigin(file: RunFile, { typed, module }: NamedSystem): RunFile {
   return { ...file, header };
 }
 
-function commandOf({ typed }: NamedSystem, given: FuzzArguments, io: Io): string {
+function commandOf({ typed }: NamedSystem, flags: FuzzArguments, io: Io): string {
   const args = ['fuzz', typed];
-  if (given.runs !== undefined) args.push('--runs', String(given.runs));
-  args.push('--seed', String(given.seed ?? 1));
-  if (given.scenario !== undefined) args.push('--scenario', given.scenario);
-  for (const [name, value] of Object.entries(given.set ?? {}))
+  if (flags.runs !== undefined) args.push('--runs', String(flags.runs));
+  args.push('--seed', String(flags.seed ?? 1));
+  if (flags.scenario !== undefined) args.push('--scenario', flags.scenario);
+  for (const [name, value] of Object.entries(flags.set ?? {}))
     args.push('--set', `${name}=${value}`);
-  if (given.workload !== undefined) args.push('--workload', given.workload);
-  if (given.faults !== undefined) args.push('--faults', given.faults);
-  if (given.strategies !== undefined) args.push('--strategies', given.strategies);
-  if (given.out !== undefined) args.push('--out', given.out);
+  if (flags.workload !== undefined) args.push('--workload', flags.workload);
+  if (flags.faults !== undefined) args.push('--faults', flags.faults);
+  if (flags.strategies !== undefined) args.push('--strategies', flags.strategies);
+  if (flags.out !== undefined) args.push('--out', flags.out);
   return `${io.calledAs} ${shellCommand(args)}`;
 }

@@ -99,8 +99,12 @@ function truncationText({ truncatedRuns, runs }: FuzzResult, width: number): rea
 }
 
 function strategiesText({ strategies }: FuzzResult, width: number): readonly string[] {
-  const shares = Object.entries(strategies).map(([name, runs]) => `${name} ${formatCount(runs)}`);
-  return shares.length < 2 ? [] : [wrapText(`Runs by strategy: ${shares.join(', ')}.`, width)];
+  const runCounts = Object.entries(strategies).map(
+    ([name, runs]) => `${name} ${formatCount(runs)}`,
+  );
+  return runCounts.length < 2
+    ? []
+    : [wrapText(`Runs by strategy: ${runCounts.join(', ')}.`, width)];
 }
 
 function describeVerdict({ verdict, properties, runs, violations }: FuzzResult): string {
@@ -124,11 +128,13 @@ function violationText(
   const { width } = details.io;
   const { from, to } = one.shrunk;
   const hasOperations = one.operations !== undefined || one.workload !== undefined;
-  const drawn = Object.entries(one.parameters).filter(
+  const generatedParameters = Object.entries(one.parameters).filter(
     ([name, value]) => parameters[name] !== value,
   );
   const scenarioNote =
-    drawn.length === 0 ? '' : ` with ${formatSettings(Object.fromEntries(drawn))}`;
+    generatedParameters.length === 0
+      ? ''
+      : ` with ${formatSettings(Object.fromEntries(generatedParameters))}`;
   const strategy = one.strategy === 'faults' ? '' : ` (${one.strategy})`;
   const operations = hasOperations ? `, ${pluralize(to.operations, 'operation')}` : '';
   return [
@@ -151,28 +157,28 @@ function violationText(
 const maxListedNames = 8;
 
 function coverageText({ coverage }: FuzzResult, io: Io): readonly string[] {
-  const share = ({ reached, total }: Reached): string => `${reached} of ${total}`;
+  const formatRatio = ({ reached, total }: Reached): string => `${reached} of ${total}`;
   const { machines, marks } = coverage;
   const rows = machines.map(({ machine, states, transitions }) => [
     machine,
-    share(states),
-    share(transitions),
+    formatRatio(states),
+    formatRatio(transitions),
   ]);
-  const never = [
+  const unreached = [
     ...machines.flatMap(({ machine, states, transitions }) =>
       [...states.never, ...transitions.never].map((name) => `${machine}: ${name}`),
     ),
     ...marks.never.map((name) => `mark ${name}`),
   ];
   const rest =
-    never.length > maxListedNames
-      ? [`and ${never.length - maxListedNames} more (--json has all)`]
+    unreached.length > maxListedNames
+      ? [`and ${unreached.length - maxListedNames} more (--json has all)`]
       : [];
   return [
     table(['machine', 'states reached', 'transitions taken'], rows, io),
-    marks.total === 0 ? '' : wrapText(`Marks: ${share(marks)}.`, io.width),
-    never.length === 0 ? '' : '\nNever reached:\n',
-    ...[...never.slice(0, maxListedNames), ...rest].map((name) =>
+    marks.total === 0 ? '' : wrapText(`Marks: ${formatRatio(marks)}.`, io.width),
+    unreached.length === 0 ? '' : '\nNever reached:\n',
+    ...[...unreached.slice(0, maxListedNames), ...rest].map((name) =>
       wrapText(`- ${name}`, io.width, 2, 2),
     ),
   ];

@@ -40,12 +40,12 @@ export async function runCampaign(
   const threads = io.hasThreads
     ? Math.min(workers ?? availableParallelism(), Math.max(2, availableParallelism()))
     : 1;
-  const threadsFrom = performance.now() + (workers === undefined ? startupMs : 0);
+  const startThreadsAt = performance.now() + (workers === undefined ? startupMs : 0);
   const interrupt = new AbortController();
-  const ignore = io.onInterrupt(() => interrupt.abort());
+  const unsubscribe = io.onInterrupt(() => interrupt.abort());
   try {
     while (!campaign.isDone && !interrupt.signal.aborted) {
-      if (threads > 1 && performance.now() >= threadsFrom) {
+      if (threads > 1 && performance.now() >= startThreadsAt) {
         await runInThreads(campaign, request, threads, io.cwd, interrupt.signal);
         break;
       }
@@ -55,7 +55,7 @@ export async function runCampaign(
       await new Promise((resume) => setImmediate(resume));
     }
   } finally {
-    ignore();
+    unsubscribe();
   }
   return campaign.result();
 }

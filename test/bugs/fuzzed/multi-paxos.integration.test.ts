@@ -8,7 +8,7 @@ import { bugs, halfQuorums, noCatchUp } from '../multi-paxos-bugs.ts';
 
 const system = multiPaxos as AnySystem;
 const checked = multiPaxosOverSet as AnySystem;
-const two = { clients: 2, commands: 2, ballots: 1000 };
+const twoClients = { clients: 2, commands: 2, ballots: 1000 };
 
 describeFoundByFuzzer('multi-paxos', [
   {
@@ -16,17 +16,17 @@ describeFoundByFuzzer('multi-paxos', [
     checked,
     // The bug in which a server forgets an earlier vote needs 70 runs, so only the checker tests it.
     bugs: bugs.filter(({ name }) => name !== 'server-amnesia'),
-    options: { runs: 30, parameters: { servers: 3, ...two } },
+    options: { runs: 30, parameters: { servers: 3, ...twoClients } },
     longer: 3,
-    real: { servers: 3, ...two },
+    real: { servers: 3, ...twoClients },
   },
   {
     system,
     checked,
     bugs: [halfQuorums],
-    options: { runs: 30, parameters: { servers: 2, ...two } },
+    options: { runs: 30, parameters: { servers: 2, ...twoClients } },
     longer: 3,
-    real: { servers: 2, ...two },
+    real: { servers: 2, ...twoClients },
   },
 ]);
 

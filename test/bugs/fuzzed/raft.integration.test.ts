@@ -23,10 +23,10 @@ function bugsInScenario(
   const system: AnySystem = variant(raft, name, {
     scenarios: { only: { description: name, ...scenario } },
   });
-  const { settled, ...unsettled } = system;
+  const { settled, ...withoutSettled } = system;
   return {
     // Elections hardly ever end in these settings, so do not require runs to settle.
-    system: breaks === 'liveness' ? system : unsettled,
+    system: breaks === 'liveness' ? system : withoutSettled,
     checked,
     bugs: bugs.filter((bug) => cases.includes(bug.name)),
     options: { runs, parameters: input },
@@ -50,7 +50,7 @@ const voterCrashes = ['s1', 's2', 's3'].map(
     }) as const,
 );
 
-const special: readonly FuzzedProtocol[] = [
+const scenarioCases: readonly FuzzedProtocol[] = [
   bugsInScenario('close-elections', ['votes-twice'], 20, {
     parameters: closeElections,
     horizonMs: 1500,
@@ -103,14 +103,17 @@ const special: readonly FuzzedProtocol[] = [
  * one takes minutes. The checker finds it by `progress` (raft-bugs.ts), and a single run of the contract of replicated
  * logs ends stuck (test/contract/replicated-log.integration.test.ts, catching up).
  */
-const byOthers = ['never-backs-up'];
-const elsewhere = [...byOthers, ...special.flatMap((item) => item.bugs.map(({ name }) => name))];
+const coveredByOtherTests = ['never-backs-up'];
+const excluded = [
+  ...coveredByOtherTests,
+  ...scenarioCases.flatMap((item) => item.bugs.map(({ name }) => name)),
+];
 
 describeFoundByFuzzer('raft', [
   {
     system: raft as AnySystem,
     checked,
-    bugs: bugs.filter(({ name }) => !elsewhere.includes(name)),
+    bugs: bugs.filter(({ name }) => !excluded.includes(name)),
     // The checker's configurations have fewer commands, or none.
     options: {
       runs: 50,
@@ -119,5 +122,5 @@ describeFoundByFuzzer('raft', [
     longer: 7,
     real: {},
   },
-  ...special,
+  ...scenarioCases,
 ]);

@@ -23,18 +23,18 @@ type StoreState = Readonly<Record<string, string>>;
 export const keyValueStore: StateMachine = {
   initial: {},
   apply(state, command) {
-    const texts = state as StoreState;
+    const store = state as StoreState;
     const operation = command as unknown as StoreWrite | StoreQuery;
-    const text = valueOfKey(texts, operation.key);
+    const text = valueOfKey(store, operation.key);
     if (operation.f === 'get') return { state, result: text };
     const next = operation.f === 'append' ? text + operation.value : operation.value;
-    return { state: { ...texts, [operation.key]: next }, result: null };
+    return { state: { ...store, [operation.key]: next }, result: null };
   },
   read: (state, query) => valueOfKey(state as StoreState, (query as unknown as StoreQuery).key),
 };
 
-function valueOfKey(texts: StoreState, key: string): string {
-  return Object.hasOwn(texts, key) ? (texts[key] as string) : '';
+function valueOfKey(store: StoreState, key: string): string {
+  return Object.hasOwn(store, key) ? (store[key] as string) : '';
 }
 
 /** The state machine's command for an operation. */

@@ -17,7 +17,7 @@ import type { ClientHistory, ReturnedCall } from '../../../model/system/client-h
 import { type Invariant, invariant } from '../../../model/system/property.ts';
 import type { View } from '../../../model/system/view.ts';
 import { type StoreOperation, storeCommand } from './key-value.ts';
-import { commandWithin } from './sessions.ts';
+import { unwrapCommand } from './sessions.ts';
 
 /**
  * Linearizability of the store, over the invocations (`{ type, key, value }`) and results (`{ result }` or unknown)
@@ -64,17 +64,17 @@ export function acknowledgedWritesKept<V extends Pick<View, 'history'>>(
 const areWritesDurable = incrementalInvariant<Disks & { readonly writes: Lists<string> }>(
   ({ writes }) => maxLength(writes),
   (before, after) => {
-    const onlyGrow = after.logs.every(
+    const isAppendOnly = after.logs.every(
       (log, server) =>
         commonPrefixLength(before.logs[server] ?? log, log) === before.logs[server]?.length,
     );
-    return onlyGrow && before.needed === after.needed
+    return isAppendOnly && before.needed === after.needed
       ? firstChangedIndex(before.writes, after.writes)
       : 0;
   },
-  ({ writes, logs, needed }, place) =>
-    Object.values(writes).every((ofClient) => {
-      const write = ofClient[place];
+  ({ writes, logs, needed }, index) =>
+    Object.values(writes).every((clientWrites) => {
+      const write = clientWrites[index];
       return write === undefined || logs.filter((log) => hasWrite(log, write)).length >= needed;
     }),
 );
@@ -85,8 +85,8 @@ function hasWrite(log: readonly object[], write: string): boolean {
 }
 
 /** The command that a log entry executes, as a canonical string; undefined for a no-op or a registration. */
-function writtenBy(logged: PlainData): string | undefined {
-  const command = commandWithin(logged);
+function writtenBy(entry: PlainData): string | undefined {
+  const command = unwrapCommand(entry);
   return command === undefined ? undefined : cachedCanonical(command);
 }
 
@@ -125,5 +125,5 @@ const writesAmong = incrementalFold(
 /** The commands of a log that the state machine executes, as canonical strings. */
 export const writesIn = memoize(
   (log: readonly PlainData[]): ReadonlySet<string> =>
-    new Set(log.flatMap((logged) => writtenBy(logged) ?? [])),
+    new Set(log.flatMap((entry) => writtenBy(entry) ?? [])),
 );

@@ -39,48 +39,60 @@ export interface SessionStateMachine extends StateMachine {
   readonly answered: (state: PlainData, command: PlainData) => PlainData | undefined;
 }
 
-/** Wraps a state machine with client sessions. At most `most` are kept; the least recently used one is evicted. */
-export function withSessions(machine: StateMachine, most = 1000): SessionStateMachine {
+/** Wraps a state machine with client sessions. At most `maxSessions` are kept; the least recently used one is evicted. */
+export function withSessions(machine: StateMachine, maxSessions = 1000): SessionStateMachine {
   return {
     initial: { sessions: [], state: machine.initial },
-    apply(both, asked, at) {
-      const { sessions, state } = both as Sessions;
-      const command = asked as SessionCommand;
+    apply(combined, request, at) {
+      const { sessions, state } = combined as Sessions;
+      const command = request as SessionCommand;
       if (command.type === 'register') {
-        const known = registeredBy(sessions, command);
-        if (known !== undefined) return { state: both, result: { session: known.id } };
-        const by = registrationKey(command);
-        const made = { id: at.index, serial: 0, result: null, ...(by !== undefined && { by }) };
-        return { state: kept([...sessions, made], state), result: { session: at.index } };
+        const registered = findRegistered(sessions, command);
+        if (registered !== undefined)
+          return { state: combined, result: { session: registered.id } };
+        const registrant = registrationKey(command);
+        const newSession = {
+          id: at.index,
+          serial: 0,
+          result: null,
+          ...(registrant !== undefined && { by: registrant }),
+        };
+        return {
+          state: evictOldest([...sessions, newSession], state),
+          result: { session: at.index },
+        };
       }
       const { session: id, serial } = command;
-      const own = sessions.find((session) => session.id === id);
+      const clientSession = sessions.find((session) => session.id === id);
       // The session has expired. The result is an error, never a second execution.
-      if (own === undefined) return { state: both, result: { unknownSession: true } };
-      if (serial <= own.serial) return { state: both, result: own.result };
+      if (clientSession === undefined) return { state: combined, result: { unknownSession: true } };
+      if (serial <= clientSession.serial) return { state: combined, result: clientSession.result };
       const { state: next, result } = machine.apply(state, command.command, at);
-      const others = sessions.filter((session) => session !== own);
-      return { state: kept([...others, { ...own, serial, result }], next), result };
+      const others = sessions.filter((session) => session !== clientSession);
+      return {
+        state: evictOldest([...others, { ...clientSession, serial, result }], next),
+        result,
+      };
     },
-    read: (both, query) => machine.read((both as Sessions).state, query),
+    read: (combined, query) => machine.read((combined as Sessions).state, query),
     /**
      * Looks up the cached result. An unknown session has none, since this replica may not have applied its registration
      * yet.
      */
-    answered(both, asked) {
-      const command = asked as SessionCommand;
-      const { sessions } = both as Sessions;
+    answered(combined, request) {
+      const command = request as SessionCommand;
+      const { sessions } = combined as Sessions;
       if (command.type === 'register') {
-        const known = registeredBy(sessions, command);
-        return known && { session: known.id };
+        const registered = findRegistered(sessions, command);
+        return registered && { session: registered.id };
       }
-      const own = sessions.find(({ id }) => id === command.session);
-      return own?.serial === command.serial ? own.result : undefined;
+      const clientSession = sessions.find(({ id }) => id === command.session);
+      return clientSession?.serial === command.serial ? clientSession.result : undefined;
     },
   };
 
-  function kept(sessions: readonly Session[], state: PlainData): PlainData {
-    return { sessions: sessions.slice(-most), state };
+  function evictOldest(sessions: readonly Session[], state: PlainData): PlainData {
+    return { sessions: sessions.slice(-maxSessions), state };
   }
 }
 
@@ -89,9 +101,11 @@ type Registration = Extract<SessionCommand, { type: 'register' }>;
 const registrationKey = ({ client, serial }: Registration): string | undefined =>
   client === undefined ? undefined : `${client} ${serial}`;
 
-function registeredBy(sessions: readonly Session[], command: Registration): Session | undefined {
-  const by = registrationKey(command);
-  return by === undefined ? undefined : sessions.find((session) => session.by === by);
+function findRegistered(sessions: readonly Session[], command: Registration): Session | undefined {
+  const registrant = registrationKey(command);
+  return registrant === undefined
+    ? undefined
+    : sessions.find((session) => session.by === registrant);
 }
 
 /** The command of a client without a session, for protocols that identify requests by their command. */
@@ -106,15 +120,15 @@ export type SessionlessCommand = {
 export function withoutSessions(machine: StateMachine): SessionStateMachine {
   return {
     ...machine,
-    apply: (state, asked, at) =>
-      machine.apply(state, (asked as unknown as SessionlessCommand).command, at),
+    apply: (state, request, at) =>
+      machine.apply(state, (request as unknown as SessionlessCommand).command, at),
     answered: () => undefined,
   };
 }
 
 /** The state machine's command inside a log entry; undefined for a no-op or a registration. */
-export function commandWithin(logged: PlainData): PlainData | undefined {
-  const one = logged as SessionCommand | SessionlessCommand | { readonly type?: undefined } | null;
+export function unwrapCommand(entry: PlainData): PlainData | undefined {
+  const one = entry as SessionCommand | SessionlessCommand | { readonly type?: undefined } | null;
   if (one === null || one.type === 'register') return undefined;
-  return one.type === undefined ? logged : one.command;
+  return one.type === undefined ? entry : one.command;
 }

@@ -2,7 +2,7 @@
 import type { PlainData } from '../../../model/data/plain-data.ts';
 
 /** The index of a command in the log, and the client that sent it, if the protocol knows it. */
-export interface Place {
+export interface CommandOrigin {
   readonly index: number;
   readonly client: string | null;
   readonly serial: number;
@@ -15,7 +15,7 @@ export interface StateMachine {
   readonly apply: (
     state: PlainData,
     command: PlainData,
-    at: Place,
+    at: CommandOrigin,
   ) => { readonly state: PlainData; readonly result: PlainData };
   /** Evaluates a read-only query. */
   readonly read: (state: PlainData, query: PlainData) => PlainData;

@@ -17,7 +17,7 @@ export function storeServerOf(machine: SessionStateMachine) {
     if (command === null) return { state, result: null };
     return machine.apply(state, command, { index: log.length, client: null, serial: 0 });
   };
-  const answered = ({ context, event }: RuleArgs): PlainData | undefined =>
+  const cachedResult = ({ context, event }: RuleArgs): PlainData | undefined =>
     event.type === 'REQUEST' ? machine.answered(context.state, event.command) : undefined;
   return server.provide({
     guards: {
@@ -25,7 +25,7 @@ export function storeServerOf(machine: SessionStateMachine) {
        * Deduplicate by the session table. Searching the log instead would not be enough, because two leaders can get
        * the same command chosen in two slots.
        */
-      isApplied: (seen) => answered(seen) !== undefined,
+      isApplied: (seen) => cachedResult(seen) !== undefined,
     },
     actions: {
       execute: assign({ state: ({ context }) => outcome(context).state }),
@@ -41,7 +41,7 @@ export function storeServerOf(machine: SessionStateMachine) {
         send(seen.event.from, {
           type: 'REPLY',
           command: requestedCommand(seen.event),
-          result: answered(seen) ?? null,
+          result: cachedResult(seen) ?? null,
         }),
       ),
     },

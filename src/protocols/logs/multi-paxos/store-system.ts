@@ -36,7 +36,7 @@ import { blocked, settled } from './waiting.ts';
 
 type StoreView = MultiPaxosView & Pick<View, 'history'>;
 
-const votedFor = incrementalFold(
+const durableVotes = incrementalFold(
   (): Votes => [],
   (votes, one: ServerRecord) =>
     one.record === 'votes' ? withVotes(votes, one.ballot, one.entries) : votes,
@@ -46,7 +46,7 @@ const votedFor = incrementalFold(
 function disksOf(view: StoreView): Disks {
   const { phase2 } = quorumsOf(view.parameters);
   const logs = serversOf(view.parameters).map((server) =>
-    votedFor(view.records(server).durable as readonly ServerRecord[]),
+    durableVotes(view.records(server).durable as readonly ServerRecord[]),
   );
   return { logs, needed: phase2 };
 }

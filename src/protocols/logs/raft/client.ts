@@ -50,8 +50,8 @@ function requestOf({ serial, session, asked }: ClientContext): ClientMessage {
   if (asked?.type === 'QUERY') return { type: 'Read', serial, query: asked.query };
   if (asked?.type === 'ADMINISTER') return { type: 'Order', serial, order: asked.order };
   const command = asked?.command ?? null;
-  const numbered = { type: 'command', session, serial, command };
-  return { type: 'Request', serial, command: session === null ? command : numbered };
+  const sessionCommand = { type: 'command', session, serial, command };
+  return { type: 'Request', serial, command: session === null ? command : sessionCommand };
 }
 
 const shared = sessionClient(

@@ -28,7 +28,7 @@ export function duplicateRequestRules(machine: StateMachine | SessionStateMachin
       /** Whether the request is in the log but not applied yet, or is waiting for the current disk write. */
       isUnderWay: (args: RuleArgs) =>
         hasSessions &&
-        (args.context.waiting.some(isOf(args)) ||
+        (args.context.waiting.some(matchesRequest(args)) ||
           indexOf(args, args.context.applied) !== undefined),
     },
     actions: {
@@ -44,7 +44,9 @@ export function duplicateRequestRules(machine: StateMachine | SessionStateMachin
 }
 
 /** Returns a predicate that matches the command of an earlier copy of this request. */
-function isOf({ event }: RuleArgs): (command: Pick<Command, 'client' | 'serial'>) => boolean {
+function matchesRequest({
+  event,
+}: RuleArgs): (command: Pick<Command, 'client' | 'serial'>) => boolean {
   return ({ client, serial }) =>
     event.type === 'Request' && client === event.from && serial === event.serial;
 }
@@ -53,9 +55,9 @@ function isOf({ event }: RuleArgs): (command: Pick<Command, 'client' | 'serial'>
 function indexOf(args: RuleArgs, after = 0): number | undefined {
   const { log } = args.context;
   const first = Math.max(after, snapshotIndex(log)) + 1;
-  const isSame = isOf(args);
-  const place = entriesFrom(log, first).findLastIndex(
+  const isSame = matchesRequest(args);
+  const offset = entriesFrom(log, first).findLastIndex(
     (entry) => entry.type === 'command' && isSame(entry),
   );
-  return place < 0 ? undefined : first + place;
+  return offset < 0 ? undefined : first + offset;
 }

@@ -48,8 +48,12 @@ export function renewedAt(context: ServerContext): number | undefined {
 
 export const leaseGuards = {
   holdsLease: ({ context, event }: RuleArgs) => {
-    const since = renewedAt(context);
-    return context.leaseMs > 0 && since !== undefined && clockOf(event) < since + context.leaseMs;
+    const renewedAtMs = renewedAt(context);
+    return (
+      context.leaseMs > 0 &&
+      renewedAtMs !== undefined &&
+      clockOf(event) < renewedAtMs + context.leaseMs
+    );
   },
 };
 
@@ -86,8 +90,8 @@ type SentAt = { readonly sentAt?: number };
  * With leases, adds the leader's clock reading to a request, so that the response shows when the follower's promise
  * began.
  */
-export const stampSentAt = ({ leaseMs: held }: ServerContext, event: ServerEvent): SentAt =>
-  held > 0 ? { sentAt: clockOf(event) } : {};
+export const stampSentAt = ({ leaseMs: durationMs }: ServerContext, event: ServerEvent): SentAt =>
+  durationMs > 0 ? { sentAt: clockOf(event) } : {};
 
 /** Copies the leader's `sentAt` timestamp from a request into the follower's response. */
 export const echoSentAt = (event: ServerEvent): SentAt =>

@@ -31,7 +31,7 @@ const readIndexIsCurrent = stepLemma<RaftView>(
     }),
 );
 
-const roundIsConfirmedAfresh = stepLemma<RaftView>(
+const roundNeedsNewResponses = stepLemma<RaftView>(
   'only new responses confirm a read',
   'A leader counts a response for a round of reads only if it follows a request of that round and term (6.4).',
   (before, after) =>
@@ -77,13 +77,13 @@ const leasesDoNotOverlap = stepLemma<RaftView>(
  * Whether a majority would ignore a candidate. A crashed server counts, since it waits out leases after its restart.
  */
 function isMajorityBound(view: RaftView, { address: leader, context }: LiveServer): boolean {
-  const free = liveServers(view).filter(
+  const unbound = liveServers(view).filter(
     (one) => one.address !== leader && !one.context.hearsLeader,
   );
   const all = serversOf(view).map(({ address }) => address);
   return isMajority(
     context,
-    all.filter((one) => !free.some(({ address }) => address === one)),
+    all.filter((one) => !unbound.some(({ address }) => address === one)),
   );
 }
 
@@ -124,7 +124,7 @@ const restartKeepsPromise = stepLemma<RaftView>(
 export const storeLemmas = [
   ...raftLemmas,
   readIndexIsCurrent,
-  roundIsConfirmedAfresh,
+  roundNeedsNewResponses,
   leasesDoNotOverlap,
   leaseHasPromises,
   leasePromiseIsKept,
