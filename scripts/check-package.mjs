@@ -235,7 +235,7 @@ function run(command, options, folder, code = 0) {
   if (ended.status === code) return ended.stdout;
   const output = `${ended.stdout ?? ''}${ended.stderr ?? ''}`.trim();
   throw new Error(
-    `${commandLine}\nended with ${ended.status}, not ${code}\n${output || ended.message}`,
+    `${commandLine}\nexited with ${ended.status}, not ${code}\n${output || ended.message}`,
   );
 }
 

@@ -72,7 +72,7 @@ export function baselineCommit(seed: number, participants: number): BaselineResu
       if (effect.type === 'send') {
         for (const to of typeof effect.to === 'string' ? [effect.to] : effect.to) {
           const target = processes.get(to);
-          if (target === undefined) throw new Error(`nobody is called ${to}`);
+          if (target === undefined) throw new Error(`unknown process ${to}`);
           sent++;
           push(latency(process.name, to), target, {
             ...effect.message,

@@ -44,7 +44,7 @@ function simulatorCommits(): number {
       latency: uniform(5, 15),
       forceLatency: constant(2),
     });
-    if (outcome !== 'recovered') throw new Error('a faultless run did not end');
+    if (outcome !== 'recovered') throw new Error('a fault-free run did not finish');
     sent += metrics.messages.sent;
   }
   return sent;
@@ -54,7 +54,7 @@ function baselineCommits(): number {
   let sent = 0;
   for (let seed = 0; seed < simulations; seed++) {
     const result = baselineCommit(seed, participants);
-    if (result.committed !== participants) throw new Error('the naked loop did not commit');
+    if (result.committed !== participants) throw new Error('the baseline loop did not commit');
     sent += result.sent;
   }
   return sent;
@@ -83,7 +83,7 @@ function compare(own: () => number, peer: () => number, rounds: number): Compari
       return result;
     });
     if (results[0] !== results[1])
-      throw new Error(`the two did not do the same: ${results.join(' and ')}`);
+      throw new Error(`the two implementations gave different results: ${results.join(' and ')}`);
   }
   const ratios = seconds[0].map((time, round) => (seconds[1][round] ?? 0) / time);
   return { own: median(seconds[0]), peer: median(seconds[1]), ratio: median(ratios) };
@@ -306,7 +306,7 @@ if (requested === undefined) {
   const comparison = comparisons[requested] ?? onDemand[requested];
   if (comparison === undefined)
     throw new Error(
-      `there is no comparison "${requested}"; known are ${Object.keys({ ...comparisons, ...onDemand })}`,
+      `unknown comparison "${requested}"; expected one of ${Object.keys({ ...comparisons, ...onDemand })}`,
     );
   await comparison();
 }

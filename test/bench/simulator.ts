@@ -31,7 +31,8 @@ export function swarmSeconds(): { readonly seconds: number; readonly events: num
   const { runs } = runSlice(twoPhaseCommit, swarm, 1, swarm.runs);
   const { user, system } = process.cpuUsage(before);
   const events = runs.reduce((sum, { figures }) => sum + (figures.events ?? 0), 0);
-  if (runs.some(({ verdict }) => verdict !== 'holds')) throw new Error('a run was not as it is');
+  if (runs.some(({ verdict }) => verdict !== 'holds'))
+    throw new Error('the verdict of a run is not holds');
   return { seconds: (user + system) / 1e6, events };
 }
 

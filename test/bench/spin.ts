@@ -146,7 +146,7 @@ export function longSeconds({ system, options, longer }: SpinBenchmark, threads:
   const checkOptions: CheckOptions = { ...options, ...(parameters && { parameters }), threads };
   const before = performance.now();
   if (!check(system, { ...checkOptions, reduce: false, maxStates: 20_000_000 }).complete)
-    throw new Error('the search is not whole');
+    throw new Error('the search is incomplete');
   return (performance.now() - before) / 1000;
 }
 

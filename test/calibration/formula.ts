@@ -7,7 +7,7 @@ export function evaluate(formula: string, variables: Readonly<Record<string, num
     const token = take();
     if (token === '(') {
       const value = sum();
-      if (take() !== ')') throw new Error(`${formula}: a parenthesis is open`);
+      if (take() !== ')') throw new Error(`${formula}: unclosed parenthesis`);
       return value;
     }
     const value = /^\d/.test(token) ? Number(token) : variables[token];
@@ -35,6 +35,7 @@ export function evaluate(formula: string, variables: Readonly<Record<string, num
     return value;
   };
   const value = sum();
-  if (position !== tokens.length) throw new Error(`${formula}: what is ${tokens[position]}?`);
+  if (position !== tokens.length)
+    throw new Error(`${formula}: unexpected token ${tokens[position]}`);
   return value;
 }

@@ -33,7 +33,7 @@ function violated(result: CheckResult): readonly string[] {
 }
 
 describe('the fast search and the naive one agree', () => {
-  it('on distinct, generated, depth, verdicts and the lengths of counterexamples', () => {
+  it('on state counts, depth, verdicts and counterexample lengths', () => {
     let compared = 0;
     let withCrashes = 0;
     const kinds = new Set<string>();
@@ -93,7 +93,7 @@ describe('the fast search and the naive one agree', () => {
     expect(bounded).toBeGreaterThan(0);
   });
 
-  it('on verdicts also when dominated steps are left out', () => {
+  it('on verdicts also when redundant transitions are skipped', () => {
     let reduced = 0;
     fc.assert(
       fc.property(recipes, (recipe) => {

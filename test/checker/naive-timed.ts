@@ -45,7 +45,7 @@ export function naiveTimed(
 ) {
   const instance = instantiate(system);
   const { scope, bounds } = scopeUnder('timed', input, instance);
-  if (bounds === undefined) throw new Error('timed timing has bounds');
+  if (bounds === undefined) throw new Error('timed timing requires time bounds');
   const { network, nodes } = instance;
   const keepsMessages = network.order === 'set' || network.order === 'duplicating';
   const queue = network.order === 'fifo' || network.order === 'mailbox';

@@ -26,7 +26,7 @@ const counter = (limit: number) =>
     ],
   });
 
-test('a walk overturns a wrong holds of an abstract system', () => {
+test('a random walk refutes a wrong `holds` verdict on an abstract system', () => {
   const { verdict, properties, randomWalks } = withRandomWalks(counter(3), {}, check(counter(5)));
   expect([verdict, randomWalks?.violated]).toEqual(['violated', 'small']);
   expect(properties[0]?.counterexample).toMatchObject({ initial: 0, steps: { length: 4 } });
@@ -92,7 +92,7 @@ test('walks stay within the scope and the bounds: they never contradict the sear
   expect(walkCount).toBeGreaterThan(200);
 });
 
-test('a check that skips every property does not hold', () => {
+test('a check that skips every property does not report `holds`', () => {
   expect(check(counter(5), { properties: [] })).toMatchObject({
     verdict: 'unknown',
     complete: true,

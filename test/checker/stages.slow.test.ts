@@ -155,7 +155,7 @@ test.each([
   expect(claimed.at(-1)?.found?.path).toHaveLength(3);
 });
 
-test('a result within smaller bounds never turns unknown for the declared scope into holds', () => {
+test('a result within smaller bounds never turns `unknown` for the declared scope into `holds`', () => {
   const system = { ...orderingSystem(() => false), scope: { crashes: 2 } };
   const { result, stages } = checkSmaller(system, check(system, { maxStates: 5 }), options);
   expect(result.verdict).toBe('unknown');

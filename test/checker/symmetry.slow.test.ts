@@ -296,7 +296,7 @@ describe('names are permuted', () => {
   });
 });
 
-describe('counterexamples are paths of the relation, as short as without symmetry', () => {
+describe('counterexamples are paths of the transition relation, as short as without symmetry', () => {
   const properties = [
     invariant('one greets at most', ({ all }) => all.filter((item) => item.in('done')).length < 2),
     transition(

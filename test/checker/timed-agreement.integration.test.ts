@@ -89,7 +89,7 @@ function decided(result: CheckResult, kind: (kind: string) => boolean): readonly
 }
 
 describe('under timed timing the fast search and the naive one agree', () => {
-  it('on distinct, generated, depth, verdicts and the lengths of counterexamples', () => {
+  it('on state counts, depth, verdicts and counterexample lengths', () => {
     const observed = {
       compared: 0,
       ended: 0,

@@ -280,7 +280,7 @@ describe('a retry with a deadline', () => {
   });
 });
 
-describe('two-phase commit without faults, everybody voting yes', () => {
+describe('two-phase commit without faults, with only yes votes', () => {
   const requested = variant(twoPhaseCommit, 'in-time', {
     properties: [
       reachable('times out falsely', ({ processes: { coordinator } }) =>

@@ -377,7 +377,7 @@ describe('a user-supplied function', () => {
   });
 });
 
-test('a property with a premise of its own is exercised only where it also begins', () => {
+test('a property with a premise is exercised only if its `from` condition also holds', () => {
   const never = { from: () => false, premise: () => true };
   const { properties } = check(
     payment({

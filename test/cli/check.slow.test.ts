@@ -69,7 +69,7 @@ test('a search that stops at a violation explains how to check the other propert
 });
 
 describe('check --json', () => {
-  test('is one document with the fields of the contract, reduced and notAsked', async () => {
+  test('is one document with the documented fields, `reduced` and `notAsked`', async () => {
     const { code, out, err } = await counterpoint(splitArguments(`${smallCheck} --json`));
     expect({ code, err }).toEqual({ code: 0, err: '' });
     const document = JSON.parse(out) as Record<string, unknown>;
@@ -148,7 +148,7 @@ describe('check --json', () => {
 });
 
 describe('check', () => {
-  test('prints scope and timing with the verdict, in words', async () => {
+  test('prints scope and timing with the verdict, as text', async () => {
     const { out } = await counterpoint(splitArguments(smallCheck), { width: 200 });
     expect(out).toMatch(/^holds /);
     expect(out).toContain(`\ncounterpoint ${smallCheck}\n`);

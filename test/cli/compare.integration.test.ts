@@ -95,7 +95,7 @@ describe('compare', () => {
     expect(out).toMatch(/cost: messages, N = 1 +\d+ +4711/);
   });
 
-  test('--json is one document, progress apart', async () => {
+  test('--json prints one document, without progress output', async () => {
     injected.found = undefined;
     const argv = ['compare', 'two-phase-commit', '--quick', '--out', 'data', '--json'];
     const { code, out, err } = await counterpoint(argv, { cwd: folder.path });
@@ -138,7 +138,7 @@ describe('compare', () => {
     expect(properties).toEqual(['nobody commits']);
   });
 
-  test('does no work for a wrong name', async () => {
+  test('does no work for an unknown name', async () => {
     await counterpoint(['compare', 'nonsense', '--out', 'never'], { cwd: folder.path });
     expect(existsSync(folder.file('never'))).toBe(false);
   });

@@ -167,7 +167,7 @@ describe('a disagreement with Spin', () => {
 });
 
 describe('check --confirm spin', () => {
-  test.runIf(hasSpin)('says that Spin agrees, in words and as JSON', async () => {
+  test.runIf(hasSpin)('reports that Spin agrees, as text and as JSON', async () => {
     const { code, out } = await counterpoint([
       'check',
       'calibration/increment',

@@ -9,7 +9,7 @@ describe('the exported model', () => {
   const requested = async (line: string) =>
     JSON.parse((await counterpoint(`${line} --json`.split(' '), { cwd: folder.path })).out);
 
-  test('has as many copies of equal messages as the check takes', async () => {
+  test('uses the same copy limit for equal messages as the check', async () => {
     const checked = await requested('check twice.ts');
     const { distinct } = await requested('check twice.ts --export promela twice.pml');
     expect([checked.scope.copies, checked.distinct]).toEqual([2, distinct]);

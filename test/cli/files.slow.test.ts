@@ -75,7 +75,7 @@ describe('run files', () => {
     expect(parseRunFile(full.join('\n'), 'whole').footer).toEqual(recorded(1).footer);
   });
 
-  test('take the line ends of every system, empty lines and a byte-order mark', () => {
+  test('accept any line endings, empty lines and a byte-order mark', () => {
     const full = lines(recorded(1));
     const file = parseRunFile(full.join('\n'), 'x');
     for (const end of ['\r\n', '\r', '\n\n', '\r\n\r\n'])
@@ -109,13 +109,13 @@ describe('the schemas of files', () => {
     ? `${T['type']}.${keyof T & string}`
     : never;
 
-  test('know every field of every decision', () => {
+  test('cover every field of every decision', () => {
     // A compile-time check: `replay` must not reject a decision that has a new field.
     type Read = Fields<InferOutput<typeof decisionLineSchema>['decision']>;
     expectTypeOf<Fields<Decision>>().toExtend<Read>();
   });
 
-  test('know every field of a header', () => {
+  test('cover every field of a header', () => {
     const full: Required<RunHeader> = {
       counterpoint: 'run',
       version: 1,

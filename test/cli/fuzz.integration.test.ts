@@ -25,7 +25,7 @@ interface Document {
 }
 
 describe('fuzz --json', () => {
-  test('is one document with the fields of the contract', async () => {
+  test('is one document with the documented fields', async () => {
     const { code, out, err } = await counterpoint(
       splitArguments('fuzz two-phase-commit --runs 20 --json'),
     );
@@ -71,7 +71,7 @@ describe('fuzz --json', () => {
 });
 
 describe('fuzz', () => {
-  test('says that it holds in these runs, and what was never reached', async () => {
+  test('reports `holds` for these runs, and lists what was never reached', async () => {
     const { code, out } = await counterpoint(splitArguments('fuzz two-phase-commit --runs 20'));
     expect(code).toBe(0);
     expect(out).toContain('holds: not violated in these 20 runs');

@@ -152,7 +152,7 @@ describe('run --runs', () => {
     expect(out).toMatch(/AC1 agreement +in every state +unknown/);
   });
 
-  test('interrupted within its first runs, it exits with 3 and does not say that none has ended', async () => {
+  test('interrupted within its first runs, it exits with 3 and does not claim that no run finished', async () => {
     const line = 'run two-phase-commit --seed 1 --runs 2000';
     const interruptAtOnce = {
       onInterrupt: (stop: () => void) => {
@@ -167,7 +167,7 @@ describe('run --runs', () => {
     expect(JSON.parse(text)).toMatchObject({ verdict: 'unknown', runs: 0, asked: 2000 });
   });
 
-  test('interrupted in one thread, it does not finish a whole part, whose runs may take long', async () => {
+  test('interrupted in one thread, it stops without finishing the current batch of runs', async () => {
     const created: number[] = [];
     let stop = (): void => {};
     await executeSlices(

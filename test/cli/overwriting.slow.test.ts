@@ -58,7 +58,7 @@ test('an earlier output is replaced, even if it has the name of the system', asy
   expect(readFileSync(folder.file('two-phase-commit'), 'utf8')).toContain('"seed":2');
 });
 
-test('the writer protects whatever a command has read, but not what a program has', async () => {
+test('the writer refuses to overwrite an input only while inputs are tracked', async () => {
   const rewrite = async () => writeText('faults', await readText('faults', io), io);
   await expect(trackInputs(rewrite)).rejects.toThrow('faults would overwrite the input faults');
   await expect(rewrite()).resolves.toBeUndefined();

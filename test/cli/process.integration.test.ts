@@ -125,7 +125,7 @@ describe('the process', () => {
   );
 
   test.skipIf(process.platform === 'win32')(
-    'ends compare on Ctrl-C with exit 3, and the same command then goes into the same folder',
+    'ends compare on Ctrl-C with exit 3, and a rerun writes to the same folder',
     async () => {
       const out = join(folder, 'report');
       for (const time of ['first', 'second']) {

@@ -23,7 +23,7 @@ async function json(line: string): Promise<Record<string, unknown>> {
 }
 
 describe('run --json', () => {
-  test('is one document with the fields of the contract, and reason and faults', async () => {
+  test('is one document with the documented fields, `reason` and `faults`', async () => {
     const document = await json('run two-phase-commit --seed 7 --json');
     expect(Object.keys(document).sort()).toEqual(
       [
@@ -93,7 +93,7 @@ describe('run --json', () => {
   });
 });
 
-test('a swarm prints the settings that it draws, and repeats it', async () => {
+test('a swarm run prints its random settings, and is reproducible', async () => {
   const command = 'run two-phase-commit --seed 5 --scenario partition --faults swarm';
   const { out } = await counterpoint(splitArguments(command));
   const document = await json(`${command} --json`);

@@ -29,7 +29,7 @@ export async function checkWithBoth(
   const checker = check(system as AnySystem, { ...full, reduce: false, stopAtViolation: false });
   if (!checker.complete) return undefined;
   const model = exportPromela(system, full);
-  if (model === undefined) throw new Error('the check came to an end and the export did not');
+  if (model === undefined) throw new Error('the check finished, but the export did not');
   const spin = await confirmWithSpin(checker, model, await spinVersion(), {
     onInterrupt: () => () => {},
   });

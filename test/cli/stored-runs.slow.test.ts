@@ -65,7 +65,7 @@ describe('a counterexample to Raft that a correction has made impossible', () =>
     });
   });
 
-  test('is printed whole, with the divergence marked', async () => {
+  test('is printed in full, with the divergence marked', async () => {
     const { code, out } = await replay(file, '--story');
     expect(code).toBe(3);
     expect(out.match(/^ {2,3}\d+\. [a-z]+ /gm)).toHaveLength(10);
@@ -73,7 +73,7 @@ describe('a counterexample to Raft that a correction has made impossible', () =>
     expect(out).toContain('Recorded verdict: violated: acknowledged writes are kept');
   });
 
-  test('opens in the explorer, and is saved whole', () => {
+  test('opens in the explorer, and is saved in full', () => {
     const session = jumpTo(openFile(systemNamed('kv-raft'), file), 8);
     const { last, recorded } = present(session).shown;
     expect([last, recorded?.divergesAt, recorded?.decisions.length]).toEqual([8, 9, 10]);
@@ -103,7 +103,7 @@ test.each<[string, Partial<RunFile>]>([
     },
   ],
   ['a parameter', { header: { ...fresh.header, parameters: { gone: 1 } } }],
-])('a run opens whole although %s is gone', async (_, change) => {
+])('a run opens in full although %s no longer exists', async (_, change) => {
   for (const file of [resealWith(change), toLegacyFormat(resealWith(change))]) {
     const { verdict, corrected, recorded } = await replayJson(file);
     expect([verdict, corrected.divergesAt]).toEqual(['unknown', 1]);
@@ -196,7 +196,7 @@ describe("a run of the user's module", () => {
     expect(err).toContain('DIVERGES: a file that main.ts imports has changed');
   });
 
-  test('is shown whole if only this version rejects the module, but not if the module is broken', async () => {
+  test('is shown in full if only this version rejects the module, but not if the module is broken', async () => {
     const replayOf = (name: string, text: string, recordedText = text) => {
       folder.write(name, text);
       const module = createHash('sha256').update(recordedText).digest('hex');
@@ -221,7 +221,7 @@ describe("a run of the user's module", () => {
     expect(out).toContain('holds: as recorded, but no property is evaluated');
   });
 
-  test('is shown by --recorded when the module is gone', async () => {
+  test('is shown by --recorded when the module no longer exists', async () => {
     const file = { ...fresh, header: { ...fresh.header, system: 'gone.ts', module: 'hash' } };
     expect((await replay(file)).err).toContain('replay - --recorded');
     const { code, out } = await replay(file, '--recorded');

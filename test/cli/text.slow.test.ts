@@ -40,7 +40,7 @@ describe('files are decoded to the text that was saved', () => {
     expect(decodeText(Buffer.from('[1,\r\n2]'), 'x')).toBe('[1,\r\n2]');
   });
 
-  test('an empty file is an empty text', () => {
+  test('an empty file is an empty string', () => {
     expect(decodeText(new Uint8Array(), 'x')).toBe('');
   });
 });

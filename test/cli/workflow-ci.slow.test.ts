@@ -181,7 +181,7 @@ describe('a folder', () => {
   });
 });
 
-test('--fail-on sets the least severity that fails', async () => {
+test('--fail-on sets the lowest severity that fails', async () => {
   const { run } = project({
     'error.json': json,
     'warning.bpmn': processOf(tasks('stray'), flows('s>e')),
@@ -254,7 +254,7 @@ describe('the config file', () => {
     );
   });
 
-  test('has its entries named if nothing matches them', async () => {
+  test('has its unmatched entries reported', async () => {
     const { out } = await withConfig({
       idempotent: ['Aprove'],
       suppress: [{ state: 'Gone', reason }],

@@ -93,19 +93,22 @@ describe('a folder that has a report', () => {
     ['raft latency', latency, 'compare-latency-raft'],
     ['', latency, '.'],
     ['', comparisonJson, '.'],
-  ])('takes `compare %s` beside %s', async (systems, data, expected) => {
-    const folder = folderWith({ 'data.json': data });
-    const found = await reportFolder('.', splitArguments(systems), {
-      cwd: folder.path,
-    });
-    expect(found).toBe(expected);
-    folder.remove();
-  });
+  ])(
+    'picks the output folder of `compare %s` if it contains %s',
+    async (systems, data, expected) => {
+      const folder = folderWith({ 'data.json': data });
+      const found = await reportFolder('.', splitArguments(systems), {
+        cwd: folder.path,
+      });
+      expect(found).toBe(expected);
+      folder.remove();
+    },
+  );
 
   test.each([
     ['compare own.mjs --quick --out .', 'compare-own/index.html'],
     ['compare three-phase-commit --quick --out .', 'compare-three-phase-commit/index.html'],
-  ])('keeps every file of it from `%s`', async (line, page) => {
+  ])('is not overwritten by `%s`', async (line, page) => {
     const before = { 'index.html': 'studies', 'data.json': all, 'fault-matrix.html': 'matrix' };
     const folder = folderWith({ ...before, 'own.mjs': modules.good });
     for (const _ of ['first', 'again']) {
@@ -126,7 +129,7 @@ test.each([
   ['run two-phase-commit --seed 1 --runs 1000000000000', /--runs .*from 1 to 10000000000$/],
   ['run two-phase-commit --seed 1 --runs 9 --workers 1000000', /--workers .*from 1 to 1000$/],
   ['run service --seed 1 --workload users.json', /users is 1000000000; .*from 1 to 100000$/],
-])('counterpoint %s is rejected by its limit', async (line, text) => {
+])('counterpoint %s is rejected for exceeding a limit', async (line, text) => {
   folder.write('users.json', '[{"loop":"closed","users":1000000000}]');
   const { code, err } = await counterpoint(splitArguments(line), io);
   expect(code).toBe(2);

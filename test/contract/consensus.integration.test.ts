@@ -95,7 +95,7 @@ describe.each(implementations)('$name', ({ system, parameters, deciders }) => {
     }
   });
 
-  test('once failures have healed, everybody decides', () => {
+  test('once failures have healed, every node decides', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const { faults, ...settings } = swarm(system, seed, { parameters });
       // A swarm profile may leave some faults in place, so heal all of them here.

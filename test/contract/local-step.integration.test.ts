@@ -70,7 +70,7 @@ function interpretActions(
       byId.delete(sendId);
       waiting = waiting.filter((item) => item !== timer);
       cancelled++;
-    } else throw new Error(`the reference met ${type}`);
+    } else throw new Error(`unexpected ${type} in the reference implementation`);
   }
   if (snapshot.status !== 'active') {
     cancelled += waiting.length;

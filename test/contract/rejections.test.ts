@@ -51,7 +51,7 @@ function errorMessageOf(action: () => void): string {
     expect(isUserError(error), String(error)).toBe(true);
     return (error as Error).message;
   }
-  throw new Error('nothing was refused');
+  throw new Error('nothing was rejected');
 }
 
 /** A machine that does the action on GO, in a state called `ready`. */
@@ -540,7 +540,7 @@ test('a delay used by a raise alone may be given to the process', () => {
   expect(() => startAndSend(defineProcess({ machine, delays }))).not.toThrow();
 });
 
-test('a machine without states is named without one', () => {
+test('an error in a machine without states names no state', () => {
   const p = defineProcess({
     machine: createMachine({ id: 'naughty', context: { seen: new Map() } }),
   });

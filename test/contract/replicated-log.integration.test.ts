@@ -206,7 +206,7 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
     }
   });
 
-  test.each(bugs)('$promised is found broken: $mutation', (error) => {
+  test.each(bugs)('$promised is violated by: $mutation', (error) => {
     const requested = { seed: 1, ...error.run, parameters: { ...parameters, ...error.parameters } };
     // Check only the contract, since the protocol's other properties may be violated first.
     const contractOnly = { properties: contract } as object;

@@ -58,7 +58,7 @@ function simulateRun(system: AnySystem, seed: number, preset: string) {
 describe.each(sampled(systems, 3).map((system) => ({ name: system.name, system })))(
   '$name',
   ({ system }) => {
-    test('each decision of a run is enabled in the relation', () => {
+    test('each decision of a run is enabled in the transition relation', () => {
       let decisions = 0;
       fc.assert(
         fc.property(

@@ -7,15 +7,12 @@ import { expectRelativeExplained } from '../protocols/two-phase-commit/relatives
 test.each([
   [linearCommit as AnySystem, () => ({})],
   [treeCommit as AnySystem, (seed: number) => ({ fanOut: 1 + (seed % 4) })],
-] as const)(
-  '$name: every outcome is explained under 10,000 profiles',
-  (system, extraParameters) => {
-    const observed = expectRelativeExplained(system, 10_000, extraParameters);
-    console.log(system.name, Object.fromEntries(observed));
-    for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
-  },
-);
+] as const)('$name: no run is stuck under 10,000 swarm profiles', (system, extraParameters) => {
+  const observed = expectRelativeExplained(system, 10_000, extraParameters);
+  console.log(system.name, Object.fromEntries(observed));
+  for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
+    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
+});
 
 const reliable = { loss: false, duplication: false };
 const oneCrash = { crashes: 1, ...reliable };

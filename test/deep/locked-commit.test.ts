@@ -6,7 +6,7 @@ import { expectLocksExplained } from '../protocols/two-phase-commit/locks-explai
 
 const system = lockedCommit as AnySystem;
 
-test('every order is explained, and every end, under 10,000 profiles', () => {
+test('serializable, and never stuck, under 10,000 swarm profiles', () => {
   const observed = expectLocksExplained(10_000);
   console.log(Object.fromEntries(observed));
   for (const subject of ['recovered', 'blocked', 'commit', 'abort'])

@@ -4,7 +4,7 @@ import { constant, run } from '../../src/index.ts';
 import { hdrHistograms } from '../../src/statistics/index.ts';
 import { clients } from '../simulator/loop-workshop.ts';
 
-test('memory stays below 200 MB, and every operation is answered', { timeout: 900_000 }, () => {
+test('memory stays below 200 MB, and every operation gets a response', { timeout: 900_000 }, () => {
   const operations = 1_000_000;
   const before = process.memoryUsage().rss;
   let max = before;

@@ -4,7 +4,7 @@ import { type AnySystem, check } from '../../src/index.ts';
 import { multiPaxosOverSet } from '../../src/protocols/index.ts';
 import { expectExplained } from '../protocols/multi-paxos/explained.ts';
 
-test('the contract and the invariants hold and every outcome is explained under 1,000 profiles', () => {
+test('the contract and the invariants hold and no run is stuck under 1,000 swarm profiles', () => {
   const observed = expectExplained(1000);
   console.log(Object.fromEntries(observed));
   for (const subject of ['recovered', 'blocked', 'applied', 'all exercised'])

@@ -9,7 +9,7 @@ const systems: readonly AnySystem[] = [paxosCommit, fasterPaxosCommit];
 const placements = ['apart', 'leader-is-acceptor', 'co-located'] as const;
 
 test.each(systems)(
-  '$name: AC1 to AC3 hold and every outcome is explained under 3,000 profiles',
+  '$name: AC1 to AC3 hold and no run is stuck under 3,000 swarm profiles',
   (system) => {
     const observed = new Map<string, number>();
     const count = (subject: string): void => {

@@ -4,7 +4,7 @@ import { type AnySystem, type CheckOptions, check } from '../../src/index.ts';
 import { paxosOverSet } from '../../src/protocols/index.ts';
 import { expectExplained } from '../protocols/paxos/explained.ts';
 
-test('all invariants hold and every outcome is explained under 10,000 profiles', () => {
+test('all invariants hold and no run is stuck under 10,000 swarm profiles', () => {
   const observed = expectExplained(10_000);
   console.log(Object.fromEntries(observed));
   for (const subject of ['recovered', '"v1"', '"v2"', '"v3"'])
@@ -36,7 +36,7 @@ test.each(configs)('safe and non-blocking: %s', (subject, options) => {
   expect([verdict, complete]).toEqual(['holds', true]);
 });
 
-test('4 acceptors, 3 promise and 2 vote, 2 proposers: no violation in the nearest million states', () => {
+test('4 acceptors, quorums of 3 and 2, 2 proposers: no violation in the first million states', () => {
   const { properties } = check(paxosOverSet as AnySystem, {
     parameters: { acceptors: 4, phase1Quorum: 3, phase2Quorum: 2 },
     scope: { crashes: 0 },

@@ -8,7 +8,7 @@ import { expectExplained } from '../protocols/primary-backup/explained.ts';
 
 const overSet = primaryBackupOverSet as AnySystem;
 
-test('no property is violated and every outcome is explained under 2,000 profiles', () => {
+test('no property is violated and no run is stuck under 2,000 swarm profiles', () => {
   const observed = expectExplained(2000);
   console.log(Object.fromEntries(observed));
   for (const subject of ['recovered', 'blocked', 'went on'])

@@ -10,7 +10,7 @@ const systems = [
 ] as unknown as readonly AnySystem[];
 
 describe.each(systems)('$name', (system) => {
-  test('AC1 to AC3 hold and every outcome is explained under 3,000 profiles', () => {
+  test('AC1 to AC3 hold and no run is stuck under 3,000 swarm profiles', () => {
     const observed: Record<string, number> = {};
     for (let seed = 1; seed <= 3000; seed++) {
       const votes = seed % 3 === 0 ? 'yes' : 'any';

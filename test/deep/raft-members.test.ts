@@ -6,7 +6,7 @@ import { largeBugs } from '../bugs/raft-membership-bugs.ts';
 import { expectMembersExplained } from '../protocols/raft/members-explained.ts';
 import { largeMembershipChecks } from '../protocols/raft/membership-configs.ts';
 
-test('safe, and every outcome explained, under 500 profiles', { timeout: 3_600_000 }, () => {
+test('safe, and never stuck, under 500 swarm profiles', { timeout: 3_600_000 }, () => {
   const observed = expectMembersExplained(500);
   console.log(Object.fromEntries(observed));
   for (const subject of ['recovered', 'several leaders', 'members changed', 'joint'])

@@ -6,7 +6,7 @@ import { incompleteChecks, largeChecks } from '../protocols/raft/check-configs.t
 import { expectExplained } from '../protocols/raft/explained.ts';
 
 test.each([3, 5])(
-  '%d servers: safe, and every outcome explained, under 500 profiles',
+  '%d servers: safe, and never stuck, under 500 swarm profiles',
   { timeout: 3_600_000 },
   (servers) => {
     const observed = expectExplained(servers, 500);
@@ -17,7 +17,7 @@ test.each([3, 5])(
 );
 
 test.each([3, 5])(
-  '%d servers that compact their logs: safe, and every outcome explained, under 100 profiles',
+  '%d servers that compact their logs: safe, and never stuck, under 100 swarm profiles',
   { timeout: 3_600_000 },
   (servers) => {
     const observed = expectExplained(servers, 100, { snapshotEvery: 1 });
@@ -38,7 +38,7 @@ test.each(largeChecks)('%s', { timeout: 3_600_000 }, (subject, options) => {
 });
 
 test.each(incompleteChecks)(
-  '%s: no violation in the nearest 300,000 states',
+  '%s: no violation in the first 300,000 states',
   { timeout: 3_600_000 },
   (_, options) => {
     const { properties } = check(raftOverSet as AnySystem, {

@@ -7,7 +7,7 @@ import { appliedByMultiPaxos, appliedByRaft, expectStore } from '../protocols/st
 test.each([
   ['kv-raft', kvRaft as AnySystem, appliedByRaft],
   ['kv-multi-paxos', kvMultiPaxos as AnySystem, appliedByMultiPaxos],
-] as const)('%s under 150 profiles', (_, system, appliedBy) => {
+] as const)('%s under 150 swarm profiles', (_, system, appliedBy) => {
   const observed = expectStore(system, appliedBy, 150);
   console.log(Object.fromEntries(observed));
   const faults = ['partition', 'crash', 'pause', 'clock-jump', 'clock-drift', 'failed-write'];

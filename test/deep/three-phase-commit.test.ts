@@ -4,7 +4,7 @@ import { type AnySystem, check } from '../../src/index.ts';
 import { threePhaseCommit } from '../../src/protocols/index.ts';
 import { expectExplained } from '../protocols/three-phase-commit/explained.ts';
 
-test('AC1 to AC3 hold and every outcome is explained under 10,000 profiles', () => {
+test('AC1 to AC3 hold and no run is stuck under 10,000 swarm profiles', () => {
   const observed = expectExplained(10_000);
   console.log(Object.fromEntries(observed));
   for (const subject of ['recovered', 'commit', 'abort'])

@@ -6,7 +6,7 @@ import { expectExplained } from '../protocols/two-phase-commit/explained.ts';
 const family = [twoPhaseCommit, presumedAbort, presumedCommit];
 
 test.each(family)(
-  '$name: with readers AC1 to AC3 hold and every outcome is explained under 10,000 profiles',
+  '$name: with readers AC1 to AC3 hold and no run is stuck under 10,000 swarm profiles',
   (system) => {
     const observed = expectExplained(system, 10_000, (participants) => participants >> 1);
     console.log(system.name, Object.fromEntries(observed));
@@ -16,7 +16,7 @@ test.each(family)(
 );
 
 test.each(family)(
-  '$name: AC1 to AC3 hold and every outcome is explained under 10,000 profiles',
+  '$name: AC1 to AC3 hold and no run is stuck under 10,000 swarm profiles',
   (system) => {
     const observed = expectExplained(system, 10_000);
     console.log(system.name, Object.fromEntries(observed));

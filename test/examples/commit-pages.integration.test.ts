@@ -43,7 +43,7 @@ describe('the page of two-phase commit', () => {
     expectGenerated(page, 'participant', stateDiagram(participant));
   });
 
-  test('counts what a fault-free commit costs: 4N messages and 2N + 1 forces (BHG 7.4)', () => {
+  test('counts what a fault-free commit costs: 4N messages and 2N + 1 forced writes (BHG 7.4)', () => {
     expectGenerated(
       page,
       'costs',
@@ -76,7 +76,7 @@ describe('the page of two-phase commit', () => {
 describe('the pages of linear and tree two-phase commit', () => {
   const crashes = (count: number) => ({ crashes: count, loss: false, duplication: false });
 
-  test('linear: 2(S - 1) messages and 2S - 1 forces', () => {
+  test('linear: 2(S - 1) messages and 2S - 1 forced writes', () => {
     const page = 'src/protocols/commit/two-phase-commit/linear/README.md';
     expectGenerated(page, 'site', stateDiagram(chainSite));
     expectGenerated(page, 'scenarios', scenariosTable(linearCommit, ['storage-loss']));
@@ -101,7 +101,7 @@ describe('the pages of linear and tree two-phase commit', () => {
     expectGenerated(page, 'checks', table);
   });
 
-  test('tree: 4(S - 1) messages and 2S - 1 forces', () => {
+  test('tree: 4(S - 1) messages and 2S - 1 forced writes', () => {
     const page = 'src/protocols/commit/two-phase-commit/tree/README.md';
     expectGenerated(page, 'site', stateDiagram(treeSite));
     expectGenerated(page, 'scenarios', scenariosTable(treeCommit, ['storage-loss']));
@@ -216,7 +216,7 @@ describe('the page of three-phase commit', () => {
     expectGenerated(page, 'participant', stateDiagram(electingParticipant));
   });
 
-  test('counts what a fault-free commit costs: 5N messages and 2N + 1 forces (Skeen 1981)', () => {
+  test('counts what a fault-free commit costs: 5N messages and 2N + 1 forced writes (Skeen 1981)', () => {
     expectGenerated(
       page,
       'costs',

@@ -33,7 +33,7 @@ const files = new Map(
 );
 const [shop, nestings] = blocksOf(page, 'says');
 
-test('shop.ts prints its order, and that every request is answered, some of them degraded', async () => {
+test('shop.ts prints its order, and that every request gets a response, some of them degraded', async () => {
   const { code, printed } = await runProgram([], files.get('shop.ts'));
   expect(code).toBe(0);
   expect(printed).toContain(shop as string);

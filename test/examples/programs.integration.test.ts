@@ -33,7 +33,7 @@ test('define and run: two machines commit in one round of votes', async () => {
 });
 
 test.skipIf(!isFull)(
-  'check: with restarts everyone can still decide, without them a participant waits',
+  'check: with restarts every node can still decide, without them a participant waits',
   async () => {
     const lines = (await printed('2-check.ts')).split('\n');
     expect(lines[0]).toMatch(/^with restarts: holds in \d+ states$/);

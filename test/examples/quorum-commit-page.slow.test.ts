@@ -21,7 +21,7 @@ test('shows the current state diagrams', () => {
   expectGenerated(page, 'participant', stateDiagram(quorumParticipant));
 });
 
-test('counts what a fault-free commit costs: 5N messages and 3N + 2 forces (Skeen 1982)', () => {
+test('counts what a fault-free commit costs: 5N messages and 3N + 2 forced writes (Skeen 1982)', () => {
   const [table, enhancedTable] = [quorum, enhanced].map((system) =>
     costsTable(system, (n) => [5 * n, 3 * n + 2]),
   );

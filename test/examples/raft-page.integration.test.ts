@@ -46,7 +46,7 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 
-test('counts what a command costs: 2(n - 1) messages and n forces (raft-costs.json)', () => {
+test('counts what a command costs: 2(n - 1) messages and n forced writes (raft-costs.json)', () => {
   const rows = [1, 3, 5, 7].map((servers) => {
     const [baseline, result] = [0, 1]
       .map((commands) =>

@@ -26,7 +26,7 @@ test('the commands succeed, except for the dual write, and print what the page s
   for (const text of blocksOf(page, 'says')) expect(all).toContain(text);
 });
 
-test('without the catcher of unknown outcomes a paid order is released, and the short trace has the timeout', async () => {
+test('without the `outcome-unknown` handler a paid order is released, and the short trace shows the timeout', async () => {
   const withoutCatch = example('saga.ts').replace(/^.*\.catch\('outcome-unknown'.*\n/m, '');
   const { code, printed } = await runProgram(['check', folder.file('careless.ts', withoutCatch)]);
   expect(code).toBe(1);

@@ -23,7 +23,7 @@ const folder = folderWith({ 'good.ts': modules.good, 'order.asl.json': order });
 afterAll(() => folder.remove());
 
 describe('a link', () => {
-  test('holds the run, and is shorter than an address may be', async () => {
+  test('encodes the run, and fits the URL length limit', async () => {
     const result = run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true });
     const file = runFileOf(result);
     const link = await linkOf(file);
@@ -88,7 +88,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     const line = ['explore', 'order', '--out', 'orders.html'];
     expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     const system = builtInSystem('order');
-    if (system.kind !== 'system') throw new Error('an order has machines');
+    if (system.kind !== 'system') throw new Error('an order system must have machines');
     const parameters = { coordination: '2pc' };
     const link = await linkOf(runFileOf(run(system, { seed: 1, parameters, trace: true })));
     const problems: string[] = [];

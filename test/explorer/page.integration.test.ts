@@ -150,7 +150,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     await page.close();
   });
 
-  test('goes to the moment of the diagram that is clicked', async () => {
+  test('jumps to the step that is clicked in the diagram', async () => {
     const { page, errors } = await openPage(openSession(twoPhaseCommit));
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: /^Settled: nothing/ }).waitFor();

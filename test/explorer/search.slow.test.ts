@@ -156,7 +156,7 @@ test('a lasso shows where its cycle begins', async () => {
   expect(page.controller.state().history.filter(({ beginsCycle }) => beginsCycle)).toHaveLength(1);
 });
 
-test('a counterexample from another start of the system can be stepped, and searched from', async () => {
+test('a counterexample from another initial state can be stepped through, and searched from', async () => {
   const machine = createMachine({
     types: {} as { input: { wrong: boolean }; context: { wrong: boolean } },
     id: 'one',

@@ -69,7 +69,7 @@ describe('the server', () => {
       expect((await sendRequest('GET', path)).status).toBe(200);
   });
 
-  test('serves a script without syntax errors and without markup made of texts', async () => {
+  test('serves a script without syntax errors that builds no HTML from strings', async () => {
     const { text } = await sendRequest('GET', '/explorer.js');
     expect(() => new Function(text)).not.toThrow();
     // The name of the SVG namespace is not an address that is loaded.
@@ -169,7 +169,7 @@ describe('a bad request', () => {
     expect(await state()).toEqual(before);
   });
 
-  test('for a port that is taken is a mistake in one sentence', async () => {
+  test('for a port that is in use gives a one-line error', async () => {
     const port = Number(new URL(server.url).port);
     await expect(serve(openSession(twoPhaseCommit), port)).rejects.toThrow(
       `port ${port} is taken; leave out --port for a free one`,

@@ -40,7 +40,7 @@ function walkSession(session: ExplorerSession, fractions: readonly number[]): Ex
 
 function take(session: ExplorerSession, matches: (offer: Offer) => boolean): ExplorerSession {
   const chosen = offersOf(session).find(matches);
-  if (chosen === undefined) throw new Error('no such offer');
+  if (chosen === undefined) throw new Error('no such decision is offered');
   return applyDecision(session, chosen.decision);
 }
 
@@ -88,7 +88,7 @@ describe('every offered decision', () => {
     expect(new Set(labels).size).toBe(labels.length);
   });
 
-  test('stays within the scope when limited to it, and is no fault when faults are off', () => {
+  test('stays within the scope when limited to it, and is never a fault when faults are off', () => {
     const session = openSession(twoPhaseCommit, { scope: { crashes: 1, partitions: 0 } });
     expect(session.settings.limited).toBe(true);
     const crashed = applyDecision(session, { type: 'crash', node: 'p1' });
@@ -107,8 +107,8 @@ describe('every offered decision', () => {
   });
 });
 
-describe('back and forth', () => {
-  test('undo, redo and jump come to the same states', () => {
+describe('undo and redo', () => {
+  test('undo, redo and jump reach the same states', () => {
     fc.assert(
       fc.property(systems, fractions, ({ system, parameters }, choices) => {
         let session = walkSession(openSession(system, { parameters }), choices);
@@ -191,7 +191,7 @@ describe('a run file', () => {
     run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true }),
   );
 
-  test('of the simulator is walked to its end, and is then saved as it was', () => {
+  test('of the simulator is stepped to its end, and is then saved unchanged', () => {
     let session = openFile(twoPhaseCommit, file);
     expect(session.position).toBe(0);
     for (const { decision } of file.decisions) session = applyDecision(session, decision);
@@ -200,7 +200,7 @@ describe('a run file', () => {
     expect(toRunFile(session)).toBe(file);
   });
 
-  test('is left by another choice and returned to', () => {
+  test('can be left by taking another decision, and rejoined', () => {
     const middle = jumpTo(openFile(twoPhaseCommit, file), 5);
     const branched = take(middle, ({ kind }) => kind === 'crash');
     expect(isOnLoadedPath(branched)).toBe(false);
@@ -210,7 +210,7 @@ describe('a run file', () => {
     expect(rewound.path).toHaveLength(file.decisions.length + 1);
   });
 
-  test('of the checker says which property it is about, and keeps its copies', () => {
+  test('of the checker names its property, and keeps its copy limit', () => {
     const result = check(nonBlockingQuestion, { parameters: { participants: 1 } });
     const found = result.properties.find(({ name }) => name === 'non-blocking')?.counterexample;
     if (found === undefined || !('header' in found)) throw new Error('no counterexample');
@@ -238,7 +238,7 @@ describe('a run file', () => {
 });
 
 describe('automatic steps', () => {
-  test('run on to the end of a commit without a fault', () => {
+  test('"Run on" reaches the end of a fault-free commit', () => {
     const { session, stop } = autoStep(
       openSession(twoPhaseCommit, { parameters: { votes: 'yes' } }),
     );
@@ -247,7 +247,7 @@ describe('automatic steps', () => {
     expect(session.settings.faults).toBe(true);
   });
 
-  test('run on stops when in-doubt participants only repeat their inquiries', () => {
+  test('"Run on" stops when in-doubt participants only repeat their inquiries', () => {
     let session = openSession(twoPhaseCommit, { parameters: { votes: 'yes', participants: 2 } });
     session = take(session, ({ kind }) => kind === 'invoke');
     while (
@@ -265,7 +265,7 @@ describe('automatic steps', () => {
     });
   });
 
-  test('run on stops at its bound', () => {
+  test('"Run on" stops at its bound', () => {
     expect(autoStep(openSession(twoPhaseCommit), 3)).toMatchObject({ steps: 3, stop: 'bound' });
   });
 

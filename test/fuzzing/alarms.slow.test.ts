@@ -78,7 +78,7 @@ const naive = defineSystem({
   properties: ({ invariant }) => [invariant('once', ({ observed }) => observed.charges <= 1)],
 });
 
-test('a property test of a hundred runs finds what a crash between an effect and its record does', () => {
+test('a property test of a hundred runs finds the bug of a crash between an effect and its log record', () => {
   for (let seed = 1; seed <= 20; seed++) {
     const holds = fc.property(
       schedules(naive),
@@ -89,7 +89,7 @@ test('a property test of a hundred runs finds what a crash between an effect and
   }
 });
 
-test('only crashes and cuts are forever; every other fault is over long before the horizon', () => {
+test('only crashes and partitions can be permanent; other faults end long before the horizon', () => {
   const endTimes = fc
     .sample(schedules(kvRaft as AnySystem), { seed: 1, numRuns: 1000 })
     .flat()
@@ -110,7 +110,7 @@ test('only crashes and cuts are forever; every other fault is over long before t
   expect(Math.max(...endTimes)).toBeLessThanOrEqual(2000);
 });
 
-describe('a run in which something is thrown', () => {
+describe('an exception in a run', () => {
   const fragile = variant(naive, 'fragile', {
     provide: {
       payment: {
@@ -123,7 +123,7 @@ describe('a run in which something is thrown', () => {
     },
   });
 
-  test('is a finding with its seed and its run, and fuzzing goes on', () => {
+  test('is reported with its seed and run file, and fuzzing continues', () => {
     const { verdict, runs, violations } = fuzz(fragile, { runs: 20 });
     expect([verdict, runs]).toEqual(['violated', 20]);
     const found = violations.find(({ property }) => property === 'error');
@@ -135,7 +135,7 @@ describe('a run in which something is thrown', () => {
     if (runFile !== undefined) expect(replay(fragile, runFile).same).toBe(true);
   });
 
-  test('at its very start is a mistake in the system', () => {
+  test('at startup is an error in the system definition', () => {
     const broken = variant(naive, 'broken', {
       properties: ({ invariant }) => [
         invariant('never', () => {
@@ -147,7 +147,7 @@ describe('a run in which something is thrown', () => {
   });
 });
 
-test('retries of a workload are kept: operations are asked again', () => {
+test('the retries of a workload are kept: operations are resent', () => {
   const workload: Loops = [
     {
       loop: 'closed',

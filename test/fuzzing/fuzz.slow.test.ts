@@ -30,7 +30,7 @@ function countPassed({ trace }: Run): number {
 }
 
 describe('operations', () => {
-  test('are data that a run takes, each process in its declared order', () => {
+  test('are plain data that a run accepts, in the declared order of each process', () => {
     const names = ['PAY_IN', 'TAKE_OUT', 'PAY_IN'];
     const lengths = new Set<number>();
     for (const planned of fc.sample(operations(tillSystem), { seed: 1, numRuns: 200 })) {
@@ -46,7 +46,7 @@ describe('operations', () => {
     expect([...lengths].sort()).toEqual([0, 1, 2, 3, 4, 5, 6]);
   });
 
-  test('in any order reach what the declared order cannot', () => {
+  test('in any order reach a violation that the declared order cannot', () => {
     const countOverdrafts = (order: 'declared' | 'any'): number =>
       fc
         .sample(scenarios(tillSystem, { order, atMost: 0 }), { seed: 1, numRuns: 100 })
@@ -55,19 +55,19 @@ describe('operations', () => {
     expect(countOverdrafts('any')).toBeGreaterThan(10);
   });
 
-  test('refuse an order that there is not', () => {
+  test('reject an unknown order', () => {
     expect(() => operations(tillSystem, { order: 'random' as 'any' })).toThrow(UserError);
   });
 });
 
 describe('fuzz', () => {
-  test('the same seed fuzzes alike, another one does not', () => {
+  test('the same seed gives the same result, and another seed does not', () => {
     const fuzzWithSeed = (seed: number): FuzzResult => fuzz(leaky, { seed, runs: 30 });
     expect(fuzzWithSeed(3)).toEqual(fuzzWithSeed(3));
     expect(fuzzWithSeed(3).coverage).not.toEqual(fuzzWithSeed(4).coverage);
   });
 
-  test('shrinks to the operations and decisions that it takes, and no fault', () => {
+  test('shrinks to the necessary operations and decisions, without faults', () => {
     const { verdict, violations } = fuzz(leaky, { runs: 50 });
     expect(verdict).toBe('violated');
     const [violation] = violations;
@@ -82,7 +82,7 @@ describe('fuzz', () => {
     expect(violation?.shrunk.from.decisions).toBeGreaterThan(violation?.decisions.length ?? 0);
   });
 
-  test('what it finds is a run file that the relation accepts and that shows the violation', () => {
+  test('a counterexample is a run file that replays and shows the violation', () => {
     const { violations } = fuzz(leaky, { runs: 50 });
     for (const { runFile, property } of violations) {
       const replayed = replay(leaky, runFile);
@@ -93,7 +93,7 @@ describe('fuzz', () => {
     }
   });
 
-  test('no decision can be left out of what it finds', () => {
+  test('no decision can be removed from a shrunk counterexample', () => {
     const [violation] = fuzz(leaky, { runs: 50 }).violations;
     const file = violation?.runFile as RunFile;
     for (const index of file.decisions.keys()) {
@@ -108,7 +108,7 @@ describe('fuzz', () => {
     }
   });
 
-  test('stopped early it is unknown, with the runs that were made', () => {
+  test('an early stop gives unknown, with the number of completed runs', () => {
     const fuzzTask = fuzzing(twoPhaseCommit, { runs: 100 });
     fuzzTask.next();
     const { value } = fuzzTask.next(true) as { value: FuzzResult };
@@ -116,7 +116,7 @@ describe('fuzz', () => {
     expect(new Set(value.properties.map(({ verdict }) => verdict))).toEqual(new Set(['unknown']));
   });
 
-  test('a sound protocol holds, with every strategy taking part', () => {
+  test('a correct protocol holds, and every strategy is used', () => {
     const result = fuzz(twoPhaseCommit as AnySystem, { parameters: { votes: 'any' }, runs: 200 });
     expect([result.verdict, result.runs, result.violations]).toEqual(['holds', 200, []]);
     expect(Object.keys(result.strategies)).toEqual(['faults', 'nemesis', 'walks', 'guided']);
@@ -126,13 +126,13 @@ describe('fuzz', () => {
     [{ runs: 0 }, /number of runs is 0/],
     [{ scenario: 'nonesuch' }, /nonesuch/],
     [{ faults: 'nonesuch' }, /nonesuch/],
-  ])('refuses %j in one sentence', (options, pattern) => {
+  ])('rejects %j with a one-line error', (options, pattern) => {
     expect(() => fuzz(twoPhaseCommit as AnySystem, options)).toThrow(pattern);
   });
 });
 
 describe('coverage', () => {
-  test('names what no run reached, of states and transitions', () => {
+  test('lists the states and transitions that no run reached', () => {
     const { coverage } = fuzz(tillSystem, { runs: 20 });
     const till = coverage.machines.find(({ machine }) => machine === 'till');
     expect(till?.states).toMatchObject({ reached: 1, total: 2, never: ['closed'] });
@@ -146,13 +146,13 @@ describe('coverage', () => {
     expect(till?.transitions.never).toEqual(['open on PAY']);
   });
 
-  test('counts marks, those that a machine declares and nobody left among them', () => {
+  test('counts marks, including declared ones that were never emitted', () => {
     const { marks } = fuzz(twoPhaseCommit as AnySystem, { runs: 20 }).coverage;
     expect(marks.total).toBe(6);
     expect(marks.runs.decided).toBe(20);
   });
 
-  test('looking changes no run, and tells what a run went through', () => {
+  test('recording changes no run, and reports what a run covered', () => {
     const { record: watched } = recordCoverage(instantiate(tillSystem));
     for (let seed = 0; seed < 10; seed++) {
       const plain = run(tillSystem, { seed, trace: true });

@@ -22,13 +22,13 @@ const workload: Loops = [
 ];
 const parameters = { clients: 2, concurrent: true };
 
-describe('operations of loops', () => {
+describe('operations generated from a workload', () => {
   const sampled = fc.sample(operations(clients, { workload, parameters }), {
     seed: 1,
     numRuns: 300,
   });
 
-  test('are data that a run takes: what arrives with times, in their order, the rest with gaps', () => {
+  test('are plain data: open-loop ones have ordered arrival times, the rest have gaps', () => {
     for (const planned of sampled) {
       expect(JSON.parse(JSON.stringify(planned))).toEqual(planned);
       const clientOperations = planned.filter(({ process }) => process === 'c1');
@@ -47,7 +47,7 @@ describe('operations of loops', () => {
       expect(run(clients, { seed: 1, parameters, operations: planned }).verdict).toBe('holds');
   });
 
-  test('have the kinds by weight, and every key', () => {
+  test('follow the weights of their types, and cover every key', () => {
     const all = sampled.flat().filter(({ process }) => process === 'c1');
     const writes = all.filter(({ operation }) => operation.type === 'WRITE');
     expect(writes.length / all.length).toBeGreaterThan(0.15);
@@ -56,7 +56,7 @@ describe('operations of loops', () => {
     expect([...new Set(keys)].sort()).toEqual(['k1', 'k2', 'k3']);
   });
 
-  test('shrink to one, without a gap', () => {
+  test('shrink to one operation, without a delay', () => {
     const { counterexample } = fc.check(
       fc.property(
         operations(clients, { workload, parameters }),
@@ -69,7 +69,7 @@ describe('operations of loops', () => {
     expect([only?.atMs ?? 50, only?.afterMs ?? 0]).toEqual([50, 0]);
   });
 
-  test('are those of the scenario where it has a workload', () => {
+  test("come from the scenario's workload if it has one", () => {
     const all = fc.sample(operations(serviceSystem, { scenario: 'quiet', operationsAtMost: 9 }), {
       seed: 4,
       numRuns: 20,
@@ -83,14 +83,14 @@ describe('operations of loops', () => {
     for (const one of generated) expect(run(serviceSystem, one).verdict).not.toBe('unknown');
   });
 
-  test('refuse a bound that is none', () => {
+  test('reject an invalid bound', () => {
     expect(() => operations(clients, { workload, parameters, operationsAtMost: -1 })).toThrow(
       UserError,
     );
   });
 });
 
-test('fuzzing a workload finds what breaks, and shrinks it to the operation and fault that it takes', () => {
+test('fuzzing a workload finds a violation, and shrinks it to the necessary operation and fault', () => {
   const { violations } = fuzz(serviceSystem, {
     scenario: 'quiet',
     parameters: { effects: 'every' },

@@ -35,7 +35,7 @@ const durationOf = (fault: Fault): number | undefined =>
 const kindsIn = (all: readonly Schedule[]) =>
   [...new Set(all.flat().map(({ fault }) => fault))].sort();
 
-test('every schedule is legal for the system, and is plain data', () => {
+test('every schedule is valid for the system, and is plain data', () => {
   for (const faults of sample(schedules(twoPhaseCommit), 100)) {
     expect(JSON.parse(JSON.stringify(faults))).toEqual(faults);
     // Throws a UserError if a fault is invalid.
@@ -76,7 +76,7 @@ const timingFaults = [
   'slow-disk',
 ];
 
-test('the kinds are what the system promises to survive, unless others are asked for', () => {
+test("the fault kinds default to the system's fault model, unless others are requested", () => {
   const kindsOf = (network: NetworkOptions, overrides: object = {}) =>
     kindsIn(sample(schedules(variant(nodes(2, network), 'other', overrides))));
   const synchronous = { timing: 'synchronous' } as const;
@@ -87,7 +87,7 @@ test('the kinds are what the system promises to survive, unless others are asked
   expect(kindsIn(sample(schedules(nodes(2), { kinds: ['duplication'] })))).toEqual(['duplication']);
 });
 
-test.each(faultKinds)('%s is generated when it is asked for, legal and plain', (kind) => {
+test.each(faultKinds)('%s is generated on request, as valid plain data', (kind) => {
   const all = sample(schedules(twoPhaseCommit, { kinds: [kind], crashPoints: false }), 200);
   expect(kindsIn(all)).toEqual([kind]);
   for (const faults of all) {
@@ -104,7 +104,7 @@ test.each(faultKinds)('%s is generated when it is asked for, legal and plain', (
     expect(usedFields).toContain(field);
 });
 
-test.each(faultKinds)('%s shrinks to one fault of few fields, early and mild', (kind) => {
+test.each(faultKinds)('%s shrinks to one early, mild fault with few fields', (kind) => {
   const never = fc.property(
     schedules(twoPhaseCommit, { kinds: [kind], crashPoints: false }),
     (faults) => faults.length === 0,
@@ -122,7 +122,7 @@ test.each(faultKinds)('%s shrinks to one fault of few fields, early and mild', (
     expect(['fault', ...required.map(([name]) => name)]).toContain(field);
 });
 
-test('disks are lost only where somebody asks for it', () => {
+test('disk losses are generated only on request', () => {
   const countLosses = (options: object): number =>
     sample(schedules(twoPhaseCommit, options))
       .flat()
@@ -137,14 +137,14 @@ test('a single node is never cut off from itself', () => {
   expect(sample(schedules(nodes(1), { kinds: ['partition'] }), 5)).toEqual([[], [], [], [], []]);
 });
 
-test('the parameters decide which nodes there are', () => {
+test('the parameters determine the nodes', () => {
   const crashedNodes = (faults: readonly Fault[]) =>
     faults.flatMap((fault) => (fault.fault === 'crash' ? [fault.node] : []));
   const small = sample(schedules(nodes(9), { parameters: { nodes: 2 }, kinds: ['crash'] }));
   expect([...new Set(small.flatMap(crashedNodes))].sort()).toEqual(['n1', 'n2']);
 });
 
-test('every fault ends when asked, and some are forever otherwise', () => {
+test('every fault ends with `everyFaultEnds`, and some are permanent otherwise', () => {
   const permanentFaults = (all: readonly Schedule[]) =>
     all.flat().filter((fault) => durationOf(fault) === undefined).length;
   expect(permanentFaults(sample(schedules(twoPhaseCommit, { everyFaultEnds: true })))).toBe(0);
@@ -173,7 +173,7 @@ test('a timer armed and cancelled within one step never fires (found by these sc
   expect(run(myCommit, { seed: 0, faults }).verdict).toBe('holds');
 });
 
-test('a mistake in an option is told in one sentence', () => {
+test('an invalid option gives a one-line error', () => {
   expect(() => schedules(twoPhaseCommit, { atMost: -1 })).toThrow(
     "the schedules' atMost is -1; it must be a whole number, 0 or more",
   );
@@ -182,7 +182,7 @@ test('a mistake in an option is told in one sentence', () => {
   );
 });
 
-test('a boundary says which nodes do not fail, and nothing where it reads a process that is down', () => {
+test('a boundary excludes nodes from crashes, unless it reads a process that is down', () => {
   const counterMachine = setup({}).createMachine({ id: 'counting', context: { count: 0 } });
   const crashed = (boundary: (view: View) => boolean): readonly string[] => {
     const process = defineProcess({ machine: counterMachine });

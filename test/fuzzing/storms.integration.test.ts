@@ -32,7 +32,7 @@ function systemOf(isEager: boolean, retryMs: number) {
   });
 }
 
-test('a storm is stuck long before its horizon', () => {
+test('a message storm is reported as stuck long before the horizon', () => {
   const { done, stormAtMs } = runUntilStorm(systemOf(true, 50), { seed: 1, horizonMs: 600_000 });
   expect([done.outcome, done.virtualMs]).toEqual(['stuck', stormAtMs]);
   expect(done.metrics.messages.sent).toBeLessThan(40_000);
@@ -52,7 +52,7 @@ test('fuzz reports it, with a run file that replays', () => {
   expect(replay(system, violation?.runFile as never).ending?.outcome).toBe('stuck');
 });
 
-test('a storm that has settled runs on, to a violation that comes later', () => {
+test('a run that has settled continues through a storm, to a later violation', () => {
   const bounded = invariant('bounded traffic', ({ inFlight }) => inFlight.length < 60);
   const system = defineSystem({
     ...systemOf(true, 50),
@@ -71,7 +71,7 @@ const multiplying = defineSystem({
 });
 const duplication = [{ fault: 'duplication', probability: 0.5, atMs: 0 }] as const;
 
-test('traffic that duplicates multiply ends early, although the run has settled', () => {
+test('a run whose traffic is multiplied by duplicates ends early, although it has settled', () => {
   const { done, stormAtMs } = runUntilStorm(multiplying, { seed: 1, faults: duplication });
   expect([done.verdict, done.virtualMs]).toEqual(['holds', stormAtMs]);
   expect(done.metrics.messages.sent).toBeLessThan(40_000);
@@ -86,7 +86,7 @@ test('fuzz counts the runs that were cut short without a violation, and no other
   expect(stuck).toMatchObject({ verdict: 'violated', runs: 1, truncatedRuns: 0 });
 });
 
-test('a broadcast that grows exponentially and then ends runs on, to a violation that comes later', () => {
+test('a run continues through an exponential but finite broadcast, to a later violation', () => {
   const relayTo = (peer: string) =>
     createMachine({
       id: 'relay',

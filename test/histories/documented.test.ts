@@ -8,7 +8,7 @@ const text = (path: string): string => readFileSync(new URL(path, import.meta.ur
 const page = text('../../docs/histories.md');
 
 describe('the page', () => {
-  test('has the example as it stands in its file', () => {
+  test('shows the example file unchanged', () => {
     const program = text('../../docs/examples/6-own-model.ts');
     expect(page).toContain(program.slice(program.indexOf('import {')).trimEnd());
   });
@@ -19,7 +19,7 @@ describe('the page', () => {
 });
 
 describe('the lock with fencing tokens', () => {
-  test('gave one token twice', () => {
+  test('issued one token twice', () => {
     const { verdict, explanation } = checkHistory(history, model);
     expect(verdict).toBe('violated');
     expect(explanation?.blocked).toBe(history[3]);

@@ -28,7 +28,7 @@ const keys = Array.from({ length: 20 }, (_, index) => `hard-${index}`);
 const hard = keys.flatMap((key) => invalidHistory(key, 20));
 
 describe('a history with one bad key among twenty that are too hard', () => {
-  test('is violated within one round of a thousand steps a key', () => {
+  test('is violated within one round of a thousand steps per key', () => {
     const bad = invalidHistory('bad', 3);
     const result = checkHistory([...hard, ...bad], register);
     expect(result.verdict).toBe('violated');

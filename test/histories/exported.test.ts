@@ -7,7 +7,7 @@ import { exported, operationsOf, textOf } from './exported.ts';
 const folder = new URL('../../docs/histories/', import.meta.url);
 
 describe.each(exported)('$file', (one) => {
-  test('is what its run gives', () => {
+  test('matches what its run produces', () => {
     const text = textOf(one);
     if (process.env.UPDATE_GOLDEN === '1') {
       mkdirSync(folder, { recursive: true });

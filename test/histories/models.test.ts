@@ -56,7 +56,7 @@ describe('a register', () => {
     expect(register.step([1], call('cas', [[1], 2], true))).toEqual([2]);
   });
 
-  test('with keys is one register a key', () => {
+  test('with keys is one register per key', () => {
     const writeThenRead = (key: string, output: number) => [
       { process: 0, f: 'write', key, input: output, invoked: 0, returned: 1 },
       { process: 0, f: 'read', key, output, invoked: 2, returned: 3 },

@@ -71,7 +71,7 @@ describe.skipIf(!hasRecordedData)('a register history in which', () => {
   test.each(etcdFiles)('all writes and all successful cas of a value are dropped: %s', (file) => {
     const operations = recorded(file);
     const read = operations.find(({ f, output }) => f === 'read' && typeof output === 'number');
-    if (read === undefined) throw new Error(`${file} has no read that answers a number`);
+    if (read === undefined) throw new Error(`${file} has no read that returns a number`);
     const rest = operations.filter(({ f, input }) => {
       const written = f === 'write' ? input : f === 'cas' ? (input as readonly number[])[1] : null;
       return written !== read.output;

@@ -53,7 +53,7 @@ test('a property cannot change a list of records in place, however long it is', 
   }
 });
 
-describe('a lost force', () => {
+describe('a lost forced write', () => {
   const forcedWriteSystem = disk([emit(write('f', 'forced')), emit(send('b', { type: 'X' }))]);
 
   test('looks like a completed write to the machine', () => {
@@ -75,12 +75,12 @@ describe('a lost force', () => {
     );
   });
 
-  test('arrives by its completion event', () => {
+  test('still sends its completion event', () => {
     const text = disk([emit(write('f', 'forced', 'SAVED'))]);
     expect(runOf(text, choose, lost).lines).toEqual(['durable', 'a gets SAVED', 'mark saved']);
   });
 
-  test('is repaired by a later successful force', () => {
+  test('is repaired by a later successful forced write', () => {
     const durableRun = runOf(forcedWriteSystem, choose, durable, chooseAgain, durable);
     const lostForceRun = runOf(forcedWriteSystem, choose, lost, chooseAgain, durable);
     const { faults } = durableRun.state;
@@ -90,7 +90,7 @@ describe('a lost force', () => {
     );
   });
 
-  test('of a compaction lets a crash find the old records', () => {
+  test('of a compaction may leave the old records after a crash', () => {
     const compacting = disk([
       emit(write('old', 'forced')),
       emit(replaceRecords(['new'])),

@@ -89,7 +89,7 @@ test('e happened before f exactly when the clock of e is less than that of f', (
   expect(Math.min(concurrent, ordered)).toBeGreaterThan(1000);
 });
 
-test('a node counts each of its own events once, and nobody else counts them', () => {
+test('a node counts each of its own events once, and no other node counts them', () => {
   for (let seed = 0; seed < 20; seed++) {
     const counts = new Map<string, number>();
     for (const { node, clock } of nodeEvents(faultyRun(seed))) {

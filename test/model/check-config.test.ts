@@ -66,7 +66,7 @@ describe('synchronous timing', () => {
     ).toEqual([]);
   });
 
-  test('makes even a timer without suspects wait for the last message', () => {
+  test('makes even a timer that suspects no peer wait for the last message', () => {
     const yes: Decision = { type: 'choose', process: 'p1', event: { type: 'CAN_COMMIT' } };
     const voted = stateAfter(begin, prepare('p1'), yes, { type: 'durable', node: 'p1' });
     expect(timers(enabledIn(voted, 'asynchronous'))).toContain('p1');

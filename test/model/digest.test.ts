@@ -25,7 +25,7 @@ test('a long list has the same digest whatever lists came before it', () => {
   );
 });
 
-test('an element of a long list cannot be changed behind the digest', () => {
+test('an element of a long list cannot be mutated after it is hashed', () => {
   const list = Array.from({ length: 20 }, (_, number) => ({ number }));
   const before = digestOf(list);
   expect(() => Object.assign(list[3] as object, { number: 0 })).toThrow(TypeError);
@@ -35,7 +35,7 @@ test('an element of a long list cannot be changed behind the digest', () => {
   expect(digestOf(list)).toBe(before);
 });
 
-test('the digest of a long list stays as it is in stored runs', () => {
+test('the digest of a long list matches that in stored runs', () => {
   // A regression pin: caching must not change this digest.
   const list = Array.from({ length: 20 }, (_, number) => ({
     number,

@@ -70,7 +70,7 @@ test('the observer is extended only while lemmas are evaluated', () => {
   );
 });
 
-test('nodes gets only the declared parameters', () => {
+test('`nodes` gets only the declared parameters', () => {
   const strict = defineSystem({
     ...system,
     nodes: (parameters) => {

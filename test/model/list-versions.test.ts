@@ -62,7 +62,7 @@ test('versions of a list have the elements, common prefixes and folds of plain c
   );
 });
 
-test('a long list knows what it shares with its original and with a sibling', () => {
+test('a long list tracks its common prefix with its original and with a sibling', () => {
   const list = Array.from({ length: 200 }, (_, index) => index);
   const longer = appended(appended(list, [200]), [201]);
   const sibling = spliced(list, 150, 1, [0]);

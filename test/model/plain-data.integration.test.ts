@@ -19,7 +19,7 @@ const { value } = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 }));
 
-test('two values have the same canonical text exactly when they are deeply equal', () => {
+test('two values have the same canonical string exactly when they are deeply equal', () => {
   let equalPairs = 0;
   fc.assert(
     fc.property(value, value, (a, b) => {
@@ -32,7 +32,7 @@ test('two values have the same canonical text exactly when they are deeply equal
   expect(equalPairs).toBeGreaterThan(100);
 });
 
-test('the order of keys does not count', () => {
+test('key order is ignored', () => {
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.nat(3), { noNullPrototype: true }), (object) => {
       const reversed = Object.fromEntries(Object.entries(object).reverse());
@@ -42,7 +42,7 @@ test('the order of keys does not count', () => {
   );
 });
 
-test('zero has one text, and an absent key is not an undefined one', () => {
+test('zero has one encoding, and an absent key differs from an undefined one', () => {
   expect(canonical(-0)).toBe(canonical(0));
   expect(canonical({})).not.toBe(canonical({ a: undefined }));
 });
@@ -91,7 +91,7 @@ test('digests differ exactly when the values differ', () => {
   );
 });
 
-test('a digest of long texts has all of its sixty-four bits', () => {
+test('a digest of long strings uses all 64 bits', () => {
   // With a single 32-bit hash, this many strings would have about ten collisions.
   const observed = new Set<string>();
   for (let i = 0; i < 300_000; i++) {
@@ -124,7 +124,7 @@ test('an unknown name gets the nearest known one, or the list', () => {
   expect(suggestion('zzz', [])).toBe('; there are none');
 });
 
-test('the edit distance is symmetric, zero only for equal texts, and knows the textbook example', () => {
+test('the edit distance is symmetric, zero only for equal strings, and matches the textbook example', () => {
   expect(editDistance('kitten', 'sitting')).toBe(3);
   expect(editDistance('chaso', 'chaos'), 'two letters changed places').toBe(1);
   fc.assert(

@@ -61,7 +61,7 @@ const systems: readonly AnySystem[] = networks.flatMap((network) => [
   variant(workshop, String(network.order), { network }),
 ]);
 
-describe('the relation and the list of enabled decisions', () => {
+describe('the transition relation and the list of enabled decisions', () => {
   for (const system of systems)
     test(`agree in ${system.name}`, () => {
       const instance = instantiate(system);
@@ -180,7 +180,7 @@ test('a crash after more effects than the step has is rejected', () => {
   );
 });
 
-test('a node that is down takes no step, and its tail has a length', () => {
+test('a node that is down takes no step, and cannot restart with more unforced records than it has', () => {
   const instance = instantiate(twoPhaseCommit);
   const down = apply(instance, initialState(instance).state, { type: 'crash', node: 'p1' }).state;
   expect(() => apply(instance, down, { type: 'crash', node: 'p1' })).toThrow('is already down');

@@ -12,7 +12,7 @@ const raised = (event: Timer['event'], raisedAs?: string) => ({
   ...(raisedAs === undefined ? {} : { raisedAs }),
 });
 
-test('a timer is named after its id, or else after its event, and by a number where that is taken', () => {
+test('a timer is named after its id, or else its event, and is numbered if that name is taken', () => {
   const requested = [
     raised({ type: 'EXPIRED' }),
     raised({ type: 'EXPIRED' }),

@@ -79,7 +79,7 @@ describe('sends within a node', () => {
     );
   });
 
-  test('wait when a forced write holds the node, and follow when it is durable', () => {
+  test('wait while a forced write blocks the node, and follow when it is durable', () => {
     const testSystem = colocatedSystem([
       emit(send('b', { type: 'X' })),
       emit(write('f', 'forced')),

@@ -32,7 +32,7 @@ const exported: AnySystem = {
     ),
 } as never;
 
-test('exporters that nobody scrapes change no other decision of a run', () => {
+test('exporters that are never scraped change no other decision of a run', () => {
   const decisions = (system: AnySystem, seed: number, scenario: string, policy: string) =>
     run(system, { seed, scenario, parameters: { policy }, horizonMs: 4000, trace: 'decisions' })
       // Ignore the clock readings that a node records when its exporter has a clock.

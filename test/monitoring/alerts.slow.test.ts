@@ -117,7 +117,7 @@ describe('real-world rule unit tests', () => {
   });
 });
 
-describe('a total outage at 99.9 % crosses the factor of a burn rate when the windows say', () => {
+describe('a total outage at a 99.9 % SLO crosses each burn-rate threshold at the predicted time', () => {
   // Site Reliability Workbook, chapter 5. The threshold of the first row is crossed after 51.84 s.
   const path = sharedPath('oracles/monitoring.json');
   const oracle = hasSharedData('oracles/monitoring.json')

@@ -32,7 +32,7 @@ test('burn-rate alerts fire within one scrape and one evaluation interval of the
   }
 });
 
-test('the history gives the values that simulating it gives, also through recording rules', () => {
+test('a synthesized history gives the same values as a simulated one, also through recording rules', () => {
   const rules = `groups:
 - name: second
   interval: 1m

@@ -124,7 +124,7 @@ test.each([
   'db_query_duration_seconds_bucket',
   'job:http_requests:rate5m',
   'orders_total',
-])('%s is not taken for the requests of the service', (name) => {
+])('%s is not mistaken for the request metric of the service', (name) => {
   expect(roleOf(name, [])).toBeUndefined();
 });
 

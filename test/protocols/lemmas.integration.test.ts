@@ -101,7 +101,7 @@ test.for([
   expectViolation(systemOf(id), lemma);
 });
 
-test('fuzz finds a read that a response to an earlier round confirms', () => {
+test('fuzz finds a read that is confirmed by a response from an earlier round', () => {
   const countAnswer = assign(({ context: { round }, event }: RuleArgs) =>
     round.reads.length > 0 && 'from' in event && !round.answered.includes(event.from)
       ? { round: { ...round, answered: [...round.answered, event.from].sort() } }

@@ -10,7 +10,7 @@ test.each([
   ['kv-raft', kvRaft as AnySystem, appliedByRaft, 20],
   ['kv-multi-paxos', kvMultiPaxos as AnySystem, appliedByMultiPaxos, 30],
 ] as const)(
-  '%s is linearizable, loses no acknowledged write, and waits for a reason',
+  '%s is linearizable, loses no acknowledged write, and blocks only for a stated reason',
   (_, system, appliedBy, seeds) => {
     const observed = expectStore(system, appliedBy, seeds);
     for (const subject of ['writes kept', 'retried', 'partition', 'crash', 'pause', 'failed-write'])

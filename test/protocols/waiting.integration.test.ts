@@ -84,12 +84,12 @@ describe.each(systems)('$system.name', ({ system, parameters }) => {
       'reaches only a leader that hears nobody',
       [cut(bidirectional(['s1', 's2'], ['s1', 's3'], ['c1', 's2'], ['c1', 's3']))],
     ],
-  ] as const)('a client that %s waits for a reason', (_, faults) => {
+  ] as const)('a client that %s is blocked, with a stated reason', (_, faults) => {
     const [outcome, reason] = outcomeOf(system, parameters, faults);
     expect([outcome, typeof reason]).toEqual(['blocked', 'string']);
   });
 
-  test('a server that lags behind and does not reach the leader waits for a reason', () => {
+  test('a lagging server that cannot reach the leader is blocked, with a stated reason', () => {
     const cutLink = cut(bidirectional(['s1', 's3']));
     const keepsLeader = system.name.includes('paxos') ? { ballots: 1 } : {};
     expect(outcomeOf(system, { ...parameters, ...keepsLeader }, [cutLink])[0]).toBe('blocked');
@@ -108,7 +108,7 @@ describe('a leader with flexible quorums', () => {
   });
 });
 
-test('a server without a ballot left is no excuse for a client that can reach a leader with one', () => {
+test('an unserved client that can reach a leader is stuck, even if another server has no ballot left', () => {
   // s2 is cut off, suspects s1, and has no ballot of its own.
   const faults: readonly Fault[] = [{ fault: 'partition', groups: [['s2']], atMs: 300 }];
   const parameters = { firstLeader: true, ballots: 1 };

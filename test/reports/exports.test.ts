@@ -54,7 +54,7 @@ describe('a Mermaid sequence diagram', () => {
       ).toBe(true);
   });
 
-  test('has an arrow for each delivery and a cross for each loss, and notes for forces and crashes', () => {
+  test('has an arrow for each delivery and a cross for each loss, and notes for forced writes and crashes', () => {
     const result = tracedRun('lost-messages');
     const text = mermaid(result, { decisions: 10_000 });
     const count = (pattern: RegExp): number => [...text.matchAll(pattern)].length;

@@ -12,7 +12,7 @@ const page = await orderFigures({ quick: true, seed: 1, runs: 3, assumptions, pr
 const rowOf = (name: string) => page.data.rows.find(({ coordination }) => coordination === name);
 
 describe('the page of orders', () => {
-  test('shows what the literature says: locks against dirty reads', () => {
+  test('matches the literature: locks prevent dirty reads', () => {
     expect(page.cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
     expect(rowOf('saga')?.perOrder.dirtyReads.mean).toBeGreaterThan(0);
     expect(rowOf('reservation')?.perOrder.dirtyReads.mean).toBe(0);
@@ -30,7 +30,7 @@ describe('the page of orders', () => {
   });
 });
 
-test('crashes count by their rate: no crashes leave the figures of the fault-free runs', () => {
+test('crashes are weighted by their rate: a rate of zero gives the figures of the fault-free runs', () => {
   const measured = (late: number): OrderRun => ({
     latenciesMs: [],
     longestLockMs: 0,

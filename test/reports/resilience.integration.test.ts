@@ -229,7 +229,7 @@ describe('tails', () => {
     expect(claimed.every(isTailAllowed)).toBe(false);
   });
 
-  test('the closed form is that of one call before, and of two after the second request', () => {
+  test('the closed form is that of one call before the hedge delay, and of two after it', () => {
     const halves = (ms: number): number => 2 ** -ms;
     expect([0, 1, 2, 3, 5].map((ms) => hedgedTail(halves, 2, ms))).toEqual([
       1, 0.5, 0.25, 0.0625, 0.00390625,

@@ -151,7 +151,7 @@ describe('a space-time diagram', () => {
     expect(svg).toContain('>committed</text>');
   });
 
-  it('draws the moment in which a property is violated, however long the run was', () => {
+  it('draws the step at which a property is violated, however long the run was', () => {
     const parameters = { votes: 'yes', participants: 3 } as const;
     const result = run(threePhaseCommit, {
       seed: 1,

@@ -40,7 +40,7 @@ describe.runIf(hasBrowser)('a diagram on a page', () => {
       'document.querySelector(".space-time").clientWidth / document.querySelector(".space-time").viewBox.baseVal.width',
     );
 
-  test('shows the moment and the state of each node, by keyboard', async () => {
+  test('shows the current step and the state of each node, by keyboard', async () => {
     const tab = await openPage(page('run', picture), 1280);
     const now = tab.locator('.now');
     expect(await now.textContent()).toContain('blocked: p1, p2, p3 are in doubt');
@@ -55,13 +55,13 @@ describe.runIf(hasBrowser)('a diagram on a page', () => {
     await tab.close();
   });
 
-  test('is stepped through behind a time line of alerts, which has no moments', async () => {
+  test('can be stepped through when it follows an alert timeline, which has no steps', async () => {
     const tab = await openPage(page('run', `<svg class="space-time"></svg>${picture}`), 1280);
     expect(await tab.getByLabel('Moment of the run').count()).toBe(1);
     await tab.close();
   });
 
-  test('goes to the moment that is clicked', async () => {
+  test('jumps to the step that is clicked', async () => {
     const tab = await openPage(page('run', picture), 1280);
     await tab.locator('.moment[data-when="10 ms"]').click({ position: { x: 5, y: 5 } });
     expect(await tab.locator('.now').textContent()).toContain('10 ms p1, p2 and p3 receive');

@@ -85,7 +85,7 @@ describe('a story', () => {
       expect(line.length).toBeLessThanOrEqual(100);
   });
 
-  it('of a replay is the story of the run, moment for moment', () => {
+  it('of a replay is the story of the run, step for step', () => {
     const result = run(twoPhaseCommit, { seed: 1, scenario: 'lost-messages', trace: true });
     const replayed = replay(twoPhaseCommit, runFileOf(result));
     const moments = (text: string): string =>

@@ -38,7 +38,7 @@ describe('failed writes', () => {
     expect(result.metrics).toMatchObject({ failedWrites: 1, crashes: 1, restarts: 1 });
   });
 
-  test('keep it down when the fault is forever', () => {
+  test('keep it down when the fault is permanent', () => {
     const result = runWithFaults([{ fault: 'failed-write', node: 'coordinator' }]);
     expect(linesMatching(result, /restart/)).toEqual([]);
     expect([result.verdict, result.outcome]).toEqual(['holds', 'blocked']);
@@ -108,7 +108,7 @@ describe('a disk that cannot be read', () => {
   });
 });
 
-describe('lost forces', () => {
+describe('lost forced writes', () => {
   const lostForce = { fault: 'lost-force', node: 'p1', forMs: 20 } as const;
 
   test('change nothing in a run without a crash', () => {

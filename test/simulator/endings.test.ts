@@ -214,7 +214,7 @@ describe('a horizon', () => {
     expect([outcome, reason]).toEqual(['blocked', expect.stringMatching(/^a node is paused/)]);
   });
 
-  test('soon after a fault is no reason to call a run stuck', () => {
+  test('soon after a fault gives unknown, not stuck', () => {
     const faults = [{ fault: 'loss', probability: 1, atMs: 0, forMs: 950 }] as const;
     const at = (horizonMs: number) =>
       run(kvRaft as AnySystem, { seed: 1, think: constant(0), faults, horizonMs });

@@ -171,7 +171,7 @@ describe('bandwidth', () => {
     expect(numbers(result, 'near')).toHaveLength(10);
   });
 
-  test('with a bounded queue on a network of queues drops the same messages, in their turn', () => {
+  test('with a bounded queue on a FIFO network drops the same messages, in order', () => {
     const result = traced({ links: [{ to: 'far', msPerByte: 0.5, capacity: 3 }] }, fifo);
     expect(numbers(result, 'far')).toEqual([0, 1, 2]);
     expect(
@@ -221,7 +221,8 @@ describe('regions', () => {
             expect(distribution.ms).toBe(cell(minMs) / 2);
             continue;
           }
-          if (distribution.kind !== 'logNormal') throw new Error(`the law is ${distribution.kind}`);
+          if (distribution.kind !== 'logNormal')
+            throw new Error(`unexpected distribution ${distribution.kind}`);
           scattered++;
           // The textbook moments of the log-normal distribution.
           const { medianMs, sigma, offsetMs } = distribution;
@@ -234,7 +235,7 @@ describe('regions', () => {
     expect(scattered).toBeGreaterThan(700);
   });
 
-  test('are all measured with all others of their provider, both ways nearly alike', () => {
+  test('are all measured against all others of their provider, nearly alike in both directions', () => {
     for (const { regions: names, meanMs, minMs, deviationMs } of [awsRegions, gcpRegions]) {
       for (const table of [meanMs, minMs, deviationMs]) {
         expect(table).toHaveLength(names.length);

@@ -113,7 +113,7 @@ describe('operations that arrive at times', () => {
     expect(metrics.operations).toMatchObject({ returned: 3, latency: { minMs: 20, maxMs: 39 } });
   });
 
-  test('come in the order of their times, all of a process or none', () => {
+  test('must be in time order, and either all or none of a process have a time', () => {
     expect(() => runOperations(at(5), at(4))).toThrow(
       'operation 2 (READ of c1) arrives at 4 ms, before the previous operation of c1 (5 ms)',
     );

@@ -118,7 +118,7 @@ describe('a closed loop', () => {
     expect(metrics.operations).toMatchObject({ returned: 60, latency: { minMs: 20, maxMs: 20 } });
   });
 
-  test('of one user needs no calls: the machine shows when it could take the next operation', () => {
+  test('of one user needs no call ids: the machine shows when it can accept the next operation', () => {
     const result = runWorkload([{ loop: 'closed', think: constant(30) }], {
       trace: true,
       horizonMs: 200,

@@ -67,13 +67,13 @@ describe('the counts of a run', () => {
     }
   });
 
-  test('of declared message sizes are in those', () => {
+  test('use the declared message sizes', () => {
     const { metrics } = run(twoPhaseCommit, { seed: 1, messageBytes: { PREPARE: 1000, VOTE: 50 } });
     expect(metrics.messagesByType.PREPARE).toMatchObject({ sent: 3, bytes: 3000 });
     expect(metrics.messagesByType.VOTE).toMatchObject({ sent: 3, bytes: 150 });
   });
 
-  test('of spans are those of the trace one by one, the open ones until the end of the run', () => {
+  test('of spans match the trace, with open spans lasting until the end of the run', () => {
     for (let seed = 0; seed < 20; seed++) {
       const { metrics, trace, virtualMs } = faultyRun(seed);
       const observed = spansIn(trace, { from: 'uncertain', to: 'certain' });

@@ -135,7 +135,7 @@ test('a run that ends with a node paused is blocked by that, whatever else it wa
 test.each([
   ['needs', 'a', 'blocked'],
   ['can do without', 'b', 'stuck'],
-])('a run that waits while a node stays slow that it %s', (_, node, outcome) => {
+])('a run that waits while a node that it %s stays slow', (_, node, outcome) => {
   const machine = setup({}).createMachine({ initial: 'waiting', states: { waiting: {} } });
   const waiting = defineSystem({
     name: 'waiting',

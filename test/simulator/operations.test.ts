@@ -107,7 +107,7 @@ describe('operations', () => {
     });
   });
 
-  test('that come late count against availability, in requests and for as long as they are late', () => {
+  test('that are late count against availability, both per request and by time', () => {
     // c1 is partitioned from 115 to 515 ms. It starts its second lookup at 120 ms, and retries until 520.
     const { operations, clients, availability } = runLookups([
       { fault: 'partition', groups: [['c1']], atMs: 115, forMs: 400 },
@@ -123,7 +123,7 @@ describe('operations', () => {
     expect(availability.someClient).toBe(1);
   });
 
-  test('that never return are late until the end, and a server that is down serves nobody', () => {
+  test('that never return are late until the end, and a server that is down serves no client', () => {
     const { operations, availability, nodes } = runLookups([
       { fault: 'crash', node: 'server', atMs: 115 },
     ]);
@@ -135,7 +135,7 @@ describe('operations', () => {
     expect(nodes.server?.availability).toBeCloseTo(0.115, 9);
   });
 
-  test('that the end of the run cuts short before the limit count neither way', () => {
+  test('that the end of the run cuts short before the limit are not counted', () => {
     const { operations } = runLookups([{ fault: 'crash', node: 'server', atMs: 115 }], {
       horizonMs: 300,
     });

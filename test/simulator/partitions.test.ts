@@ -48,7 +48,7 @@ const count = fc.integer({ min: 1, max: 9 });
 const draws = fc.array(fc.double({ min: 0, max: 0.999, noNaN: true }), { minLength: 1 });
 
 describe('the shape', () => {
-  test('majorities-ring lets each node hear from a majority, and no two from the same one', () => {
+  test('majorities-ring lets each node receive from a majority, and no two from the same one', () => {
     fc.assert(
       fc.property(fc.integer({ min: 3, max: 9 }), draws, (nodes, drawn) => {
         const { ids, heardBy } = shape(nodes, { shape: 'majorities-ring' }, drawn);
@@ -63,7 +63,7 @@ describe('the shape', () => {
     );
   });
 
-  test('majorities-ring of five is symmetric: each hears from its two neighbours', () => {
+  test('majorities-ring of five is symmetric: each node receives from its two neighbours', () => {
     const nodes = ['n3', 'n1', 'n5', 'n2', 'n4'];
     const { heardBy } = shape(5, { shape: 'majorities-ring', nodes });
     for (const [index, id] of nodes.entries())
@@ -97,7 +97,7 @@ describe('the shape', () => {
     );
   });
 
-  test('bridge leaves one node that everyone hears, between two halves that do not', () => {
+  test('bridge leaves one node connected to all, between two halves that are cut off from each other', () => {
     const { heardBy } = shape(5, { shape: 'bridge', nodes: ['n1', 'n2', 'n3', 'n4', 'n5'] });
     expect(heardBy('n1')).toEqual(['n1', 'n2', 'n3', 'n4', 'n5']);
     for (const id of ['n2', 'n3']) expect(heardBy(id)).toEqual(['n1', 'n2', 'n3']);
@@ -182,7 +182,7 @@ describe('held links', () => {
     expect(times(result, delivered('PREPARE', 'p1'))).toEqual([50]);
   });
 
-  test('deliver in the order of arrival on a network of queues', () => {
+  test('deliver in arrival order on a FIFO network', () => {
     const fifo = variant(twoPhaseCommit, 'fifo', { network: { order: 'fifo' } });
     const result = runWithFaults([holdFault({ atMs: 5, forMs: 300 })], fifo);
     const types = result.trace.flatMap(({ decision }) =>

@@ -104,7 +104,7 @@ describe('durations', () => {
   });
 });
 
-describe('wrong input', () => {
+describe('invalid input', () => {
   const invalidCases: readonly (readonly [() => unknown, RegExp])[] = [
     [() => constant(-1), /constant\(-1\): the delay is -1; it must be .*zero or more/],
     [() => constant(Number.NaN), /the delay is NaN/],

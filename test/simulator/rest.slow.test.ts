@@ -64,7 +64,7 @@ test.each<[string, Schedule]>([
   expect(virtualMs).toBeGreaterThan(day / 24);
 });
 
-test('a crash at a point that only a repetition reaches is awaited', () => {
+test('a run continues until a crash point that only a retry reaches', () => {
   const point = { moment: 'before', nth: 500, message: 'PAY' } as const;
   const faults: Schedule = [bankCrash, { fault: 'crash', node: 'shop', point }];
   const { unreached, metrics } = run(payment(true, 400 * day), { seed: 1, faults });

@@ -64,7 +64,7 @@ describe('a run', () => {
     expect(new Set(digests).size).toBe(50);
   });
 
-  test('is accepted by the relation, decision by decision, and ends in the same state', () => {
+  test('is accepted by the transition relation, decision by decision, and ends in the same state', () => {
     let decisions = 0;
     fc.assert(
       fc.property(seed, schedule, (seed, faults) => {

@@ -17,7 +17,7 @@ describe('a fault', () => {
   test.each([
     { fault: 'crash', node: 'p1', point },
     { ...cut, repeat },
-  ])('%j is legal in a run and in a file', async (fault) => {
+  ])('%j is valid in a run and in a file', async (fault) => {
     expect(runWithFault(fault).faults).toEqual([fault]);
     expect(await readSchedule('-', ioWith([fault]))).toEqual([fault]);
   });
@@ -52,7 +52,7 @@ describe('a loop', () => {
       { ...open, fields: { key: { kind: 'uniform', keys: 1, prefix: 5 } } },
     ],
     ['an empty name', { ...open, name: '' }],
-  ])('with %s is rejected by both, in the same words', async (_, loop) => {
+  ])('with %s is rejected by both, with the same message', async (_, loop) => {
     const runError = messageOf(() => runWorkload([loop] as unknown as Loops));
     await expect(readWorkload('-', ioWith([loop]))).rejects.toThrow(`standard input: ${runError}`);
   });

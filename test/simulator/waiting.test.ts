@@ -23,7 +23,7 @@ const actions = fc.array(
   { maxLength: 40 },
 );
 
-test('the shares of time are those of the definition, counted in every microsecond', () => {
+test('time-based availability matches its definition, counted microsecond by microsecond', () => {
   fc.assert(
     fc.property(actions, fc.integer({ min: 0, max: 12 }), fc.nat(30), (list, limit, rest) => {
       const waiting = new AvailabilityTracker(limit);

@@ -36,7 +36,7 @@ describe('a workload', () => {
     expect(started(undefined)).toHaveLength(6);
   });
 
-  test('waits from when the process can start the operation', () => {
+  test('measures each gap from when the process can start the operation', () => {
     const [first, second] = started([planned('c1', 'PAY_IN', 5), planned('c1', 'PAY_IN', 100)]);
     const at = (line = ''): number => Number(line.split(' ')[2]);
     expect(at(first)).toBe(5);

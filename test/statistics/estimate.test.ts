@@ -3,7 +3,7 @@ import seedrandom from 'seedrandom';
 import { describe, expect, test } from 'vitest';
 import { estimate, proportionEstimate } from '../../src/statistics/estimate.ts';
 
-describe('the interval of a mean', () => {
+describe('the confidence interval of a mean', () => {
   // Percentage points of t for 0.975, as in any table (Fisher and Yates 1938, table III).
   test.each([
     [2, 12.706],
@@ -45,7 +45,7 @@ describe('the interval of a mean', () => {
   });
 });
 
-describe('the interval of a share', () => {
+describe('the confidence interval of a proportion', () => {
   // Newcombe, Statistics in Medicine 17 (1998), table I: the score method without correction.
   test.each([
     [81, 263, 0.2553, 0.3662],

@@ -37,7 +37,7 @@ test('also of very many durations from microseconds to months', () => {
   }
 });
 
-test('a name has one histogram', () => {
+test('each name has its own histogram', () => {
   const histograms = hdrHistograms();
   histograms('a').record(7);
   expect(histograms('a').percentile?.(50)).toBe(7);

@@ -57,7 +57,7 @@ describe('slices', () => {
     );
   });
 
-  test('have the digest and the figures that they have in blocks, as `merge` adds them up', () => {
+  test('have the same digest and metrics as blocks combined by `merge`', () => {
     const [first] = slice(1, 8).runs;
     const options = { ...swarm, runs: 2500 };
     const runs = Array.from({ length: options.runs }, (_, index) => {

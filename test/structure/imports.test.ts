@@ -172,7 +172,7 @@ describe('every folder of src', () => {
   });
 });
 
-describe('the pure part', () => {
+describe('the pure modules', () => {
   test('the core entry point loads nothing but xstate and seedrandom', () => {
     // The core needs only the types of xstate, but a step calls the user's machine.
     const packages = [...transitivePackages('src/index.ts')];

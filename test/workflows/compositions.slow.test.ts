@@ -38,7 +38,7 @@ describe('a composition', () => {
     ['a list, one after the other', forEach(() => [], sequence(a, b), { concurrency: 1 })],
     ['an atomic step', sequence(a, atomic([b, c]))],
     ['a saga', attempt(task('charge')).catch(sequence(task('refund'), fail('unpaid')))],
-  ])('of %s has nothing but what its undoing step can do', (_, composition) => {
+  ])('of %s has no finding except a failing compensation', (_, composition) => {
     expect(findingsOf(composition).filter((one) => !one.endsWith('refund fails'))).toEqual([]);
   });
 
@@ -93,7 +93,7 @@ describe('a composition', () => {
       sequence(task('reserve'), attempt(task('pay')).catch('late', task('release'))),
       ['half done reserve: reserve times out'],
     ],
-  ])('of which %s is told', (_, composition, expected) => {
+  ])('has the expected findings: %s', (_, composition, expected) => {
     expect(findingsOf(composition)).toEqual(expected);
   });
 });

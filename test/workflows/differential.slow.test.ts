@@ -56,7 +56,7 @@ const hasDataError = ({ events }: ExecutionResult): boolean =>
       type === 'MapIterationFailed',
   );
 
-test('the executions end in every possible way', () => {
+test('the executions cover every final status', () => {
   const statuses = cases.flatMap(({ executions }) => executions.map(({ status }) => status));
   expect(new Set(statuses)).toEqual(new Set(['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'WAITING']));
 });

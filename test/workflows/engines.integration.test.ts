@@ -26,7 +26,7 @@ const order = {
   States: { Reserve: task('a', { Next: 'Charge' }), Charge: task('b', { End: true }) },
 };
 
-test('a crash of the engine repeats what was under way, unless tasks know their calls', () => {
+test('an engine crash repeats the task in progress, unless tasks deduplicate calls', () => {
   expect(verdictsOf(order, {}, { crashes: 1 })).toMatchObject({ [noDuplicates]: 'violated' });
   expect(verdictsOf(order, { known: 'yes' }, { crashes: 1 })).toMatchObject({
     complete: 'true',
@@ -35,7 +35,7 @@ test('a crash of the engine repeats what was under way, unless tasks know their 
   });
 });
 
-test('a run goes on after a crash, and does nothing twice where tasks know their calls', () => {
+test('a run resumes after a crash, and repeats no effect if tasks deduplicate calls', () => {
   const system = executedWorkflow(read(order), 'test');
   const parameters = { known: 'yes' };
   const { verdict, metrics } = run(system, { seed: 1, scenario: 'engine-crash', parameters });
@@ -63,7 +63,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
     expect(properties.find(({ name }) => name === noDuplicates)?.verdict).toBe('violated');
   });
 
-  test('does not take the next round of a loop for a retry', () => {
+  test('does not mistake the next iteration of a loop for a retry', () => {
     const Call = task('a', { Retry: [{ ErrorEquals: ['States.ALL'] }], Next: 'More' });
     const More = {
       Type: 'Choice',
@@ -95,7 +95,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
     },
   );
 
-  test('notices a silent worker at its heartbeat, and not at its timeout', () => {
+  test('detects a silent worker by its heartbeat timeout, not its task timeout', () => {
     const Call = task('a', { HeartbeatSeconds: 5, TimeoutSeconds: 3600, End: true });
     expect(Math.round(simulate(single(Call), { errors: 0, silence: 100 }).virtualMs / 1000)).toBe(
       5,
@@ -113,7 +113,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
     expect(Math.max(...calls)).toBe(3);
   });
 
-  test('keeps names in any script, and those of the prototype of objects', () => {
+  test('preserves names in any writing system, and names of Object.prototype members', () => {
     const States = {
       预留图书: task('a', { Next: 'constructor' }),
       constructor: task('b', { End: true }),

@@ -21,7 +21,7 @@ const shared = sharedPath('workflows');
 const hasWorkflows = hasSharedData('workflows');
 
 describe('an order that waits for its parcel to be packed', () => {
-  test('can wait forever, and can keep the money', () => {
+  test('can wait forever, and can leave a charge unrefunded', () => {
     const { findings, isComplete } = workflowFindings(readWorkflow(order, 'order.asl.json'));
     expect(isComplete).toBe(true);
     expect(findings.map(({ kind, states }) => `${kind}: ${states.join(', ')}`)).toEqual([
@@ -71,7 +71,7 @@ describe('an order that waits for its parcel to be packed', () => {
     expect([paid.status, paid.durationMs]).toEqual(['SUCCEEDED', 3000]);
   });
 
-  test('waits when nobody answers, and every story can be executed', () => {
+  test('waits forever if a service never responds, and has no time limit', () => {
     const definition = readWorkflow(order, 'order');
     const hanging: Services = (call) =>
       call.stateName === 'AwaitPacking' ? { result: { kind: 'never' } } : answering(call);
@@ -80,7 +80,7 @@ describe('an order that waits for its parcel to be packed', () => {
   });
 });
 
-describe('which task undoes which', () => {
+describe('pairing tasks with compensations', () => {
   /** A payment, then stock, whose Catcher undoes the payment. */
   const sagaOf = (pay: string, compensation: string) => ({
     StartAt: pay,
@@ -106,11 +106,14 @@ describe('which task undoes which', () => {
     return Object.fromEntries(workflowFindings(definition, { undoing: new Map(explicit) }).undoing);
   };
 
-  test.each(['TakePayment', 'Payment', 'process-payment'])('%s is undone by its refund', (pay) => {
-    expect(compensationsOf(pay, 'RefundPayment')).toEqual({ [pay]: 'RefundPayment' });
-  });
+  test.each(['TakePayment', 'Payment', 'process-payment'])(
+    '%s is compensated by its refund',
+    (pay) => {
+      expect(compensationsOf(pay, 'RefundPayment')).toEqual({ [pay]: 'RefundPayment' });
+    },
+  );
 
-  test('what the user says takes the place of what a Catcher suggests', () => {
+  test('an explicit pair overrides the one inferred from a Catcher', () => {
     expect(compensationsOf('Step', 'Rollback')).toEqual({ ReserveStock: 'Rollback' });
     expect(compensationsOf('Step', 'Rollback', [['Step', 'Rollback']])).toEqual({
       Step: 'Rollback',
@@ -125,7 +128,7 @@ describe.runIf(hasWorkflows)('public workflow files', () => {
       .findings.filter(({ kind }) => kind === 'half done')
       .map(({ story }) => story);
 
-  test('the order saga keeps the money when reserving stock fails with an error that it does not name', () => {
+  test('the order saga does not refund when reserving stock fails with an error that it does not catch', () => {
     expect(halfDone('public/01-order-saga.asl.yaml')).toContainEqual([
       'ProcessOrder succeeds',
       'ProcessPayment succeeds',
@@ -172,7 +175,7 @@ describe.runIf(hasWorkflows)('public workflow files', () => {
     }
   });
 
-  test('a collection of definitions is read, and each is looked at whole', () => {
+  test('every definition in a collection is read and searched completely', () => {
     const files = readdirSync(join(shared, 'collection')).filter((file) => !file.endsWith('.md'));
     expect(files.length).toBeGreaterThan(80);
     for (const file of files)
@@ -180,7 +183,7 @@ describe.runIf(hasWorkflows)('public workflow files', () => {
   });
 });
 
-describe('a file that is wrong is refused with its place', () => {
+describe('an invalid file is rejected with the location', () => {
   test.each([
     [
       '"Next": "ChargeCard"',
@@ -210,7 +213,7 @@ describe('a file that is wrong is refused with its place', () => {
     expect(() => readWorkflow(order.replace(part, replacement), 'order.json')).toThrow(reason);
   });
 
-  test('whatever is in it', () => {
+  test('whatever its contents', () => {
     const base = JSON.parse(order) as Record<string, unknown>;
     fc.assert(
       fc.property(

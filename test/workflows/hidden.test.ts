@@ -33,7 +33,7 @@ function runFailedCharge(definition: object) {
   return { status, isTold: JSON.stringify(output)?.includes('CardDeclined') };
 }
 
-describe('is found, and the execution is as the finding says', () => {
+describe('a hidden failure is found, and the execution matches the finding', () => {
   test.each([
     [
       'after clearing up',
@@ -100,7 +100,7 @@ describe('is found, and the execution is as the finding says', () => {
   test.each([
     ['message', task(publish, { Parameters: { Message: 'no money' }, End: true })],
     ['record', task(put, { Parameters: { Item: { state: 'FAILED' } }, End: true })],
-  ])('a %s is named as what tells of it', (_, Tell) => {
+  ])('a %s is named as the only report of the failure', (_, Tell) => {
     const [finding] = hiddenIn(
       machine({ Charge: task(charge, { End: true, ...catchTo('Tell') }), Tell }),
     );
@@ -110,7 +110,7 @@ describe('is found, and the execution is as the finding says', () => {
   });
 });
 
-describe('is not found where', () => {
+describe('no hidden failure is found if', () => {
   test.each([
     [
       'the output has the error',

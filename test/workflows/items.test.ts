@@ -57,7 +57,7 @@ test('the story says which item did what', () => {
   ]);
 });
 
-test('items that follow each other are done before the next begins', () => {
+test('sequential items each finish before the next begins', () => {
   const [{ story } = { story: [] }] = itemLeaks({ MaxConcurrency: 1 });
   const secondItemAt = story.findIndex((step) => step.includes('of item 2'));
   expect(story.slice(0, secondItemAt)).toEqual([
@@ -66,7 +66,7 @@ test('items that follow each other are done before the next begins', () => {
   ]);
 });
 
-test('a task behind the Map undoes what all items have done', () => {
+test('a task after the Map compensates the effects of all items', () => {
   const definition = readWorkflow(
     JSON.stringify({
       StartAt: 'Orders',
@@ -95,7 +95,7 @@ test('a task behind the Map undoes what all items have done', () => {
   ]);
 });
 
-test.each(['managed', 'central'])('a check with the engine %s says the same', (engine) => {
+test.each(['managed', 'central'])('a check with the engine %s gives the same result', (engine) => {
   const verdictWith = (parameters: object) => {
     const system = executedWorkflow(orders({}), 'orders');
     const { properties } = check(system, {

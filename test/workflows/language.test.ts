@@ -24,9 +24,13 @@ const machine = (states: Readonly<Record<string, object>>, overrides: object = {
     'test.json',
   );
 
-test.runIf(recordedCases.length > 0)('what the service accepted is accepted', () => {
-  for (const { definition } of recordedCases) readWorkflow(JSON.stringify(definition), 'recorded');
-});
+test.runIf(recordedCases.length > 0)(
+  'definitions that Step Functions accepted are accepted',
+  () => {
+    for (const { definition } of recordedCases)
+      readWorkflow(JSON.stringify(definition), 'recorded');
+  },
+);
 
 describe('a definition within a template', () => {
   const arn = `\${Charge.Arn}`;
@@ -78,7 +82,7 @@ describe('a definition within a template', () => {
     expect(() => readWorkflow(text, 'template#Oder')).toThrow(/did you mean "Order"/);
   });
 
-  test('of two, one must be named; one that is elsewhere is pointed to', () => {
+  test('must be named if there are two; an external one is reported with its file', () => {
     const one = resource(`DefinitionString: '${inner}'`);
     const two = `${one}${one.replace('Resources:\n', '').replace('Order', 'Refund')}`;
     expect(() => readWorkflow(two, 't.yaml')).toThrow(/t.yaml#Order, t.yaml#Refund/);
@@ -93,7 +97,7 @@ describe('a definition within a template', () => {
   });
 });
 
-test('a file in an old version of the Open Workflow format is named as that', () => {
+test('a file in an old version of the Open Workflow format is reported as such', () => {
   const old = '{"id":"order","specVersion":"0.8","states":[]}';
   expect(() => readWorkflow(old, 'order.json')).toThrow(
     /Serverless Workflow format 0.8; version 1/,
@@ -116,7 +120,7 @@ test('YAML with anchors and merged keys, a byte order mark and Windows line ends
   expect(readWorkflow(text, 'a.yaml').States.B).toEqual({ Type: 'Task', Resource: 'f', Next: 'C' });
 });
 
-describe('what the service refuses is refused', () => {
+describe('what Step Functions rejects is rejected', () => {
   const pass = (fields: object) => ({ Type: 'Pass', End: true, ...fields });
   const branch = { StartAt: 'B', States: { B: pass({}) } };
   test.each([
@@ -178,7 +182,7 @@ describe('a distributed Map', () => {
     );
   });
 
-  test('tolerates as many failures as it says, and then fails with an error of its own', () => {
+  test('tolerates the configured number of failures, and then fails with its own error', () => {
     const tolerant = { ToleratedFailurePercentage: 34 };
     const failed = { Status: 'FAILED', Error: 'Odd', Cause: null };
     expect(output(tolerant, [1, 2, 3], failing(2))).toEqual([1, failed, 3]);
@@ -206,7 +210,7 @@ describe('errors', () => {
   const hanging: Services = () => ({ result: { kind: 'never' } });
 
   test.each(['States.HeartbeatTimeout', 'States.Timeout', 'States.ALL'])(
-    'a missing heartbeat is taken by %s',
+    'a missing heartbeat is caught by %s',
     (name) => {
       const states = { A: task({ ...heartbeat, ...caught(name) }), Caught: { Type: 'Succeed' } };
       const { status, durationMs } = execute(machine(states), { services: hanging });
@@ -214,7 +218,7 @@ describe('errors', () => {
     },
   );
 
-  test('a time-out is not taken as a missing heartbeat', () => {
+  test('a timeout is not caught as a missing heartbeat', () => {
     const states = {
       A: task({ TimeoutSeconds: 5, ...caught('States.HeartbeatTimeout') }),
       Caught: { Type: 'Succeed' },
@@ -222,7 +226,7 @@ describe('errors', () => {
     expect(execute(machine(states), { services: hanging }).status).toBe('FAILED');
   });
 
-  test('a failed expression can be caught, and is told', () => {
+  test('a failed expression can be caught, and is reported', () => {
     const states = {
       A: task({ Output: '{% $error("odd") %}', ...caught('States.QueryEvaluationError') }),
       Caught: { Type: 'Succeed' },
@@ -235,7 +239,7 @@ describe('errors', () => {
   });
 });
 
-test('an endless loop ends as it does on the service', () => {
+test('an infinite loop ends as it does on Step Functions', () => {
   const states = {
     A: { Type: 'Pass', Next: 'B' },
     B: { Type: 'Choice', Choices: [{ Variable: '$.a', IsPresent: false, Next: 'A' }] },
@@ -282,7 +286,7 @@ test('JSONata has the time and the random numbers of the execution', () => {
   expect(run()).toEqual(run());
 });
 
-test('a path may have a dot before a bracket, and one that is wrong ends the execution', () => {
+test('a path may have a dot before a bracket, and an invalid path ends the execution', () => {
   const run = (path: string) => {
     const states = { A: { Type: 'Pass', Parameters: { 'a.$': path }, End: true } };
     const { output, error } = execute(machine(states), { services: answering, input: [{ b: 7 }] });
@@ -305,7 +309,7 @@ describe('findings', () => {
       }),
     ).findings.flatMap(({ kind, story }) => (kind === 'uncaught' ? [story.at(-1)] : []));
 
-  test('a Choice without a Default can fail, unless its rules leave nothing over', () => {
+  test('a Choice without a Default can fail, unless its rules are exhaustive', () => {
     expect(lastSteps(rule({ StringEquals: 'a' }))).toEqual(['no rule of Kind holds']);
     expect(lastSteps(rule({ IsPresent: true }), rule({ IsPresent: false }))).toEqual([]);
     expect(lastSteps(rule({ NumericLessThan: 5 }), rule({ NumericGreaterThanEquals: 5 }))).toEqual(
@@ -313,7 +317,7 @@ describe('findings', () => {
     );
   });
 
-  test('one task can undo two', () => {
+  test('one task can compensate two', () => {
     const refund = { Catch: [{ ErrorEquals: ['States.ALL'], Next: 'Undo' }] };
     const states = {
       First: task({ Next: 'Second' }),

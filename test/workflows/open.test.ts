@@ -31,8 +31,8 @@ const call = (name: string, fields = '') => `- ${name}: { call: http, with: {}${
 const order = (rest: string) =>
   `do:\n  ${call('reserveStock')}\n  ${call('chargeCard')}\n  ${rest}`;
 
-describe('the questions of States Language', () => {
-  test('an event that never comes, with and without a limit', () => {
+describe('the same checks as for States Language', () => {
+  test('an event that never arrives, with and without a timeout', () => {
     const listen = (fields: string) =>
       `do:\n  - answer: { listen: { to: { one: { with: { type: a } } } }${fields} }`;
     expect(findingsOf(listen(''))).toEqual(['waits: answer (answer gets no response)']);
@@ -42,7 +42,7 @@ describe('the questions of States Language', () => {
     );
   });
 
-  test('a try that undoes its work, and one whose filter lets errors through', () => {
+  test('a try that compensates its work, and one whose filter lets errors through', () => {
     const tryCatch = (errors: string) =>
       [
         'do:',

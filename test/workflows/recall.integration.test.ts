@@ -8,7 +8,7 @@ import { mutationOutcomes, recallTable } from './recall/measure.ts';
 const folders = ['workflows/public', 'workflows/collection', 'workflows/miwg'];
 
 test.runIf(folders.every(hasSharedData))(
-  '95 % of the defects planted in public files give a new error at their place',
+  '95 % of the defects planted in public files give a new error at their location',
   async () => {
     const files = folders.flatMap((folder) =>
       readdirSync(sharedPath(folder))

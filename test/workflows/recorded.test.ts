@@ -13,7 +13,7 @@ test.runIf(recordedCases.length > 0)('all recorded executions give the same even
   expect(differences).toEqual([]);
 });
 
-test.runIf(choiceTables.length > 0)('choice operators decide as the service does', () => {
+test.runIf(choiceTables.length > 0)('choice operators evaluate as in Step Functions', () => {
   for (const { operator, rows } of choiceTables)
     for (const { variable, operand, input, result } of rows) {
       const from = { data: input, context: {}, variable: () => undefined };

@@ -9,7 +9,7 @@ import { root } from '../cli/terminal.ts';
 const systemOf = (text: string): AnySystem =>
   workflowSystem(readWorkflow(text, 'test'), 'test') as unknown as AnySystem;
 
-test('a late answer lets a step happen twice, where time-outs may be wrong', () => {
+test('a late response can make a step take effect twice if timeouts may be premature', () => {
   const text = JSON.stringify({
     StartAt: 'Charge',
     States: {

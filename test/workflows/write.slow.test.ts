@@ -44,7 +44,7 @@ const trickyStrings = fc.oneof(
 );
 
 describe.each(['json', 'yaml'] as const)('as %s', (format) => {
-  test('generated definitions stay the same, whatever texts stand in them', () => {
+  test('generated definitions survive a round trip, whatever strings they contain', () => {
     const all = definitions(['Task', 'Pass', 'Wait', 'Choice', 'Map', 'Parallel']);
     fc.assert(
       fc.property(
@@ -75,7 +75,7 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
     );
   });
 
-  test('a placeholder for a number stays one, and is filled in as a number', () => {
+  test('a placeholder for a number is preserved, and is filled in as a number', () => {
     const wait = { Type: 'Wait', Seconds: `\${Pause}`, End: true };
     const definition = { StartAt: 'A', States: { A: wait } } as unknown as MachineDefinition;
     expect(roundTrip(definition, format)).toEqual(definition);
@@ -85,7 +85,7 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
 
   const folder = sharedPath('workflows/collection');
   test.runIf(hasSharedData('workflows/collection'))(
-    'public and recorded definitions stay the same',
+    'public and recorded definitions survive a round trip',
     () => {
       const files = readdirSync(folder).filter((file) => !file.endsWith('.md'));
       const read = files.map((file) =>

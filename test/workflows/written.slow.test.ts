@@ -40,7 +40,7 @@ const repeated = (name: string): string => {
   return `${name}: &${name} [${Array(9).fill(`*${before}`).join(', ')}]`;
 };
 
-describe('what the service refuses is refused with its place', () => {
+describe('what Step Functions rejects is rejected with the location', () => {
   const rejectionOf = (state: object, machine: object = {}) => {
     try {
       machineOf({ states: { A: { End: true, ...state } }, machine });
@@ -105,11 +105,11 @@ describe('what the service refuses is refused with its place', () => {
       ['a: &a [0, 0, 0, 0]', ...'bcdefgh'.split('').map(repeated)].join('\n'),
       'its YAML aliases expand too often',
     ],
-  ])('%s that cannot be held', (_, text, reason) => {
+  ])('%s cannot be loaded', (_, text, reason) => {
     expect(() => readWorkflow(text, 'test')).toThrow(reason);
   });
 
-  test('a placeholder is filled in later', () => {
+  test('a placeholder is accepted, since it is filled in later', () => {
     const parameters = { 'a.$': `\${Path}`, b: '{% (1 %}' };
     expect(rejectionOf({ Type: 'Pass', Parameters: parameters })).toBe('accepted');
     expect(rejectionOf({ Type: 'Pass', Output: `{% $a + \${Number} %}` }, jsonata)).toBe(

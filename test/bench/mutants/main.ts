@@ -89,7 +89,7 @@ function selectMutants(set: string, match: string): readonly string[] {
     correct,
   }[set];
   if (all === undefined)
-    throw new Error(`there is no set "${set}"; known are mutants, harmless, zoo, correct`);
+    throw new Error(`unknown set "${set}"; expected one of mutants, harmless, zoo, correct`);
   return shuffled(all, seedrandom.alea('mutants')).filter((id) => new RegExp(match).test(id));
 }
 

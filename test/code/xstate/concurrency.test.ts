@@ -38,7 +38,7 @@ describe('a region beside one that keeps running', () => {
     ]);
   });
 
-  test('may rest in a state without an exit', async () => {
+  test('may stay in a state without outgoing transitions', async () => {
     const { found, program, samples } = await analyseSamples(
       withToggleRegion(loading({ target: 'ready' })),
       baseSamples,

@@ -71,7 +71,7 @@ describe('a composition', () => {
     });
   });
 
-  test('starts branches in declared order, and none after one that ends it', () => {
+  test('starts branches in declared order, and none after one that completes it', () => {
     expect(
       runComposition(
         race(

@@ -54,7 +54,7 @@ describe('an injected bug is found:', () => {
     ]);
   });
 
-  test('a new release matches old responses to its own steps by position', () => {
+  test('a new release matches logged responses to its own steps by position', () => {
     const violatedIn = (deploys: string) => {
       const { properties } = run(system, { seed: 1, scenario: 'release', parameters: { deploys } });
       return properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);

@@ -137,7 +137,7 @@ describe('a release that was deployed', () => {
     expect(violated).toEqual([]);
     expect(metrics.nodes.insurance?.writes.forced).toBeGreaterThan(50);
   });
-  test('matches old answers to other steps, where steps have no ids', () => {
+  test('matches logged responses to the wrong steps if steps have no ids', () => {
     expect(requested('raft', 'numbered').violated).toEqual(['every step once']);
   });
 });
@@ -203,7 +203,7 @@ describe('replication by atomic commit, model-checked', () => {
   });
 });
 
-test('an event of an earlier epoch than the newest claim does not count', () => {
+test('an event from an epoch before the newest claim is ignored', () => {
   const machine = journalMachine((command) => mark('proposed', command));
   const journal = createActor(machine, { input: { self: 'orchestrator1' } }).start();
   const sendAgreed = (command: Command) =>
@@ -219,7 +219,7 @@ test('an event of an earlier epoch than the newest claim does not count', () => 
   expect(journal.getSnapshot().context.known.flows.size).toBe(1);
 });
 
-test('a booking before any carrier has answered is noticed', () => {
+test('a booking before any carrier has responded is detected', () => {
   const effect = (service: string, key: string) =>
     ({ name: 'effect', process: `${service}/desk`, data: { service, key } }) as never;
   const booking = effect('bookings', 'order:k:#1.booking.1');

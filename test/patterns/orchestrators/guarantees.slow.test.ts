@@ -53,7 +53,7 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     });
   });
 
-  test('a step in front of a race, or inside its winner, does not change the winner', () => {
+  test('a step before a race, or inside its winner, does not change the winner', () => {
     const services = defineServices({
       post: idempotentService(60),
       courier: idempotentService(),
@@ -97,7 +97,7 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     }
   });
 
-  test('a release does not run a workflow again whose caller has the response', () => {
+  test('a release does not rerun a workflow whose caller already has the response', () => {
     const services = defineServices({ payments: idempotentService(), fees: idempotentService() });
     const order = [
       sequence(namedTask('payments')),
@@ -121,7 +121,7 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     });
   });
 
-  test('so does a child whose branch loses while an inserted step runs in front of it', () => {
+  test('so does a child whose branch loses while an inserted step runs before it', () => {
     const orderWith = (branch: Composition) =>
       sequence(
         race(branch, withId('limit', wait(constant(600)))),
@@ -141,7 +141,7 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     expect(runOrder(system, { ...deployed, faults: [crashAt(500)] }).effects).toEqual([]);
   });
 
-  test('a timer keeps its deadline, also behind a step that a release has inserted', () => {
+  test('a timer keeps its deadline, also after a step that a release has inserted', () => {
     const services = defineServices({ audit: idempotentService(), sale: idempotentService(0) });
     const first = sequence(withId('offer', wait(constant(1000))), namedTask('sale'));
     const system = shop(engine, services, { order: [first, sequence(namedTask('audit'), first)] });
@@ -180,7 +180,7 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     expect(runOrder(system, { operations: [request('order', 0)] }).responses).toEqual(['ok']);
   });
 
-  test('the failure of a service that ignores keys is unknown if the request was repeated', () => {
+  test('a failure of a non-idempotent service is `outcome-unknown` if the request was repeated', () => {
     const errorAfter = (ms: number) => {
       const mail = { time: constant(ms), effects: 'every', script: ['fail', 'reply'] } as const;
       return runOrder(shop(engine, defineServices({ mail }), { order: task('mail') })).responses;
@@ -240,7 +240,7 @@ test('3PC resumes after each orchestrator has crashed once', () => {
   }
 });
 
-test('the rest of a random wait counts from its start', () => {
+test('the remainder of a random delay is measured from its start', () => {
   const { samplesMs } = remainingDelay(uniform(100, 200), 150) as { samplesMs: readonly number[] };
   expect(samplesMs.filter((ms) => ms === 0)).toHaveLength(samplesMs.length / 2);
   expect(Math.max(...samplesMs)).toBeCloseTo(50, -1);

@@ -83,7 +83,7 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     expect([effects, responses]).toEqual([['card'], ['error']]);
   });
 
-  test('a catcher of outcome-unknown catches a timeout', () => {
+  test('a handler for `outcome-unknown` catches a timeout', () => {
     const order = attempt(task('card')).catch('outcome-unknown', fail('review')) as never;
     expect(
       runOrder(paymentSystem(idempotentService(100), [timeoutPolicy(50)], order)).responses,
@@ -134,7 +134,7 @@ test.each<[unknown, string]>([
   expect(() => withOrchestrators(services, workflows, options)).toThrow(reason);
 });
 
-test('policies that are wired by hand are not bypassed by the fences', () => {
+test('hand-wired policies are rejected, since fencing would bypass them', () => {
   const { call, cancel } = guarded(services, [retry()]);
   expect(() => withOrchestrators({ ...services, call, cancel }, workflows)).toThrow(
     'for policies, use their option',

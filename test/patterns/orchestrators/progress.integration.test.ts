@@ -101,7 +101,7 @@ test('a run that ends within the drain period is unknown, not stuck', () => {
   expect([done.verdict, done.outcome]).toEqual(['unknown', 'unknown']);
 });
 
-test('a silent machine of the user is a reason to wait, unless the system says that it has not settled', () => {
+test("waiting for an unresponsive user machine is not stuck, unless the system's `settled` is false", () => {
   const dispatcher = defineProcess({ machine: createMachine({ id: 'deaf', on: { call: {} } }) });
   const nodes = { mail: defineNode({ processes: { desk: dispatcher } }) };
   const system = shop(

@@ -90,7 +90,7 @@ test('replication adds two message delays to each response', () => {
   expect(observe({ coordination: 'paxos' }).decisionKnownMs).toBe(5 + 2 * 2);
 });
 
-test('without a last resource it takes one message more than Paxos Commit, which takes four', () => {
+test('without the last-resource optimization it takes one message delay more than the four of Paxos Commit', () => {
   const order = atomic([task('stock'), task('payment')]);
   const system = {
     ...orchestratedOrder,

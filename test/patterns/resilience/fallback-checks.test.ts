@@ -135,7 +135,7 @@ describe('in every execution a fallback', () => {
     expectSound(cached);
   });
 
-  test('is bounded itself, though messages are lost', () => {
+  test('always ends, despite message loss', () => {
     expectSound(lossy);
   });
 

@@ -64,7 +64,7 @@ describe('presets', () => {
     expect(options.length).toBeGreaterThan(60);
   });
 
-  test('are legal options', () => {
+  test('are valid options', () => {
     const { polly, resilience4j, cockatiel } = presets;
     for (const { retry: one } of [polly, resilience4j, cockatiel]) retry(one);
     for (const one of [resilience4j.exponentialRetry, resilience4j.randomizedRetry]) retry(one);

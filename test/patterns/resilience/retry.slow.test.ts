@@ -175,7 +175,7 @@ describe('a retry', () => {
     expect(attemptsFor({ onRejection: true, on: () => true }, 'breaker-open')).toBe(1);
   });
 
-  test('keeps within a budget: a share of the calls in progress, or a bucket', () => {
+  test('keeps within a budget: a share of the calls in progress, or a token bucket', () => {
     const calls = Array.from({ length: 10 }, (_, index) => [`c${index}`, index / 100] as const);
     const created = (budget: RetryOptions['budget'], service = { concurrency: 20 }) =>
       simulateCalls(

@@ -28,11 +28,11 @@ describe('under timed timing, in every execution', () => {
     expect(expectSound(timed.slowCalls)).toBeGreaterThan(1000);
   });
 
-  test('a breaker is open for its time, for longer each time in a row, until it has closed', () => {
+  test('a breaker stays open for its open time, which grows with each reopening until it closes', () => {
     expect(expectSound(timed.openTime)).toBeGreaterThan(500);
   });
 
-  test('no attempt begins after the total time of a retry, and what waits then fails at once', () => {
+  test("no attempt begins after a retry's total time limit, and a waiting call then fails at once", () => {
     expect(expectSound(timed.totalTime)).toBeGreaterThan(100);
   });
 });

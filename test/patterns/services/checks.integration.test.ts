@@ -115,7 +115,7 @@ describe('a service with a missing rule is caught', () => {
     ).toContain(property);
   });
 
-  test('in the order of service', () => {
+  test('in the queue discipline', () => {
     const wrong = variant(serviceSystem as AnySystem, 'wrong', {});
     // A dispatcher that serves LIFO although FIFO is configured.
     const lifo = { ...wrong, parameters: { ...wrong.parameters, discipline: 'fifo' } };

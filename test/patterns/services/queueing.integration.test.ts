@@ -73,7 +73,7 @@ describe("Little's law", () => {
 });
 
 describe('users who give up', () => {
-  test('are those whose service takes longer than they wait', () => {
+  test('are those whose service time exceeds their timeout', () => {
     const t = 1;
     const ended = Array.from({ length: seeds }, (_, index) => {
       const { metrics } = runQueue(

@@ -29,7 +29,7 @@ const steady = cost('multiPaxosSteadyState');
 const change = cost('multiPaxosLeaderChange');
 
 describe.each([2, 3, 4, 5, 7, 9])('n = %i', (n) => {
-  test(`a slot costs ${steady.messages} messages and ${steady.forcedWrites} forces`, () => {
+  test(`a slot costs ${steady.messages} messages and ${steady.forcedWrites} forced writes`, () => {
     const [one, five] = [runFaultFree(n, 1), runFaultFree(n, 5)];
     for (const [slots, result] of [
       [1, one],
@@ -42,7 +42,7 @@ describe.each([2, 3, 4, 5, 7, 9])('n = %i', (n) => {
     expect(perSlot).toBe(evaluate(steady.forcedWrites ?? '', { n }));
   });
 
-  test(`a leader change costs ${change.messages} messages and ${change.forcedWrites} forces`, () => {
+  test(`a leader change costs ${change.messages} messages and ${change.forcedWrites} forced writes`, () => {
     const result = runFaultFree(n, 1);
     expect(sent(result, '1a') + sent(result, '1b')).toBe(evaluate(change.messages ?? '', { n }));
     const forced = result.metrics.writes.forced - evaluate(steady.forcedWrites ?? '', { n });

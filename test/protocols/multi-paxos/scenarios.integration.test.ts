@@ -32,7 +32,7 @@ describe('each scenario is survived, with one log', () => {
     }
   });
 
-  test('majority-crash: the client waits, for a reason', () => {
+  test('majority-crash: the client is blocked, with a stated reason', () => {
     const result = runScenario('majority-crash');
     expect([result.verdict, result.outcome]).toEqual(['holds', 'blocked']);
     expect(result.reason).toBe('c1 reaches no server that reaches a quorum');
@@ -84,7 +84,7 @@ describe('a leader change', () => {
     expect(messages(result, 'CHOSEN')[0]).toMatchObject({ by: 's1', commands: ['c1.1', 'c1.2'] });
   });
 
-  test('a server that got no prepare request redirects clients to the leader that it hears from', () => {
+  test('a server that got no prepare request redirects clients to the leader whose messages it receives', () => {
     const servers = ['s1', 's2', 's3'];
     const input = { self: 's2', servers, phase1: 2, phase2: 2, ballots: 1000 };
     const actor = createActor(multiPaxosServer, { input }).start();

@@ -50,7 +50,7 @@ describe('a command that is sent again', () => {
     ]);
   });
 
-  test('is executed twice within 60 profiles, too', () => {
+  test('is executed twice within 60 swarm profiles, too', () => {
     expect(firstSeed(withBug('no-sessions'), 'linearizable', 60)).toBeDefined();
   });
 });
@@ -79,7 +79,7 @@ describe('a read that does not go through the log', () => {
     expect(violatedIn(result)).toEqual(['linearizable']);
   });
 
-  test('is stale within 60 profiles, too', () => {
+  test('is stale within 60 swarm profiles, too', () => {
     expect(firstSeed(withBug('reads-of-anybody'), 'linearizable', 60)).toBeDefined();
   });
 });

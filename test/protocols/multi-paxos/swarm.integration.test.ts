@@ -5,7 +5,7 @@ import { expectExplained } from './explained.ts';
 
 const profiles = sized(60, 20);
 
-test('the contract and the invariants hold and every outcome is explained under swarm profiles', () => {
+test('the contract and the invariants hold and no run is stuck under swarm profiles', () => {
   const observed = expectExplained(profiles);
   for (const subject of ['recovered', 'applied', 'all exercised'])
     expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);

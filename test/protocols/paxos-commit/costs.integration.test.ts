@@ -40,7 +40,7 @@ describe.each(protocols)('%s: a commit without faults', (name, system) => {
   // The formula assumes that F + 1 acceptors share nodes with participants. An acceptor on its own node needs one more
   // vote message, and in the faster variant also one more response.
   const each = name === 'paxosCommit' ? 1 : 2;
-  test(`costs ${colocated} messages with co-location, and ${each} more for each acceptor apart`, () => {
+  test(`costs ${colocated} messages with co-location, and ${each} more for each separate acceptor`, () => {
     for (const { n, f } of sizes) {
       const result = runFaultFree(system, { n, f }, { placement: placements.colocated });
       const formula = evaluate(colocated, { N: n, F: f });

@@ -43,7 +43,7 @@ const sizes = [1, 2, 3, 4, 5, 6, 7, 9, 12, 25];
 describe('single decree, separate proposer which is the learner', () => {
   const formulas = cost('singleDecreeSeparateProposer');
   test.each(sizes)(
-    `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forces`,
+    `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forced writes`,
     (n) => {
       const { metrics } = runFaultFree({ acceptors: n });
       const variables = variablesOf(n);
@@ -80,7 +80,7 @@ describe('single decree, separate proposer which is the learner', () => {
 describe('single decree, the proposer is one of the acceptors', () => {
   const formulas = cost('singleDecreeProposerIsAcceptor');
   test.each(sizes)(
-    `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forces`,
+    `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forced writes`,
     (n) => {
       const parameters = { acceptors: n, placement: 'together' } as const;
       const { metrics } = runFaultFree(parameters);
@@ -102,7 +102,7 @@ describe('single decree, the proposer is one of the acceptors', () => {
 describe('single decree, every acceptor learns from broadcast 2b', () => {
   const formulas = cost('singleDecreeAllLearn');
   test.each(sizes)(
-    `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forces`,
+    `n = %i: ${formulas.messages} messages, ${formulas.forcedWrites} forced writes`,
     (n) => {
       const parameters = { acceptors: n, learners: n, placement: 'together' } as const;
       const { metrics } = runFaultFree(parameters);
@@ -111,7 +111,7 @@ describe('single decree, every acceptor learns from broadcast 2b', () => {
     },
   );
 
-  test(`everybody has learnt after ${formulas.delaysToLearn} delays`, () => {
+  test(`every node has learnt after ${formulas.delaysToLearn} delays`, () => {
     for (const n of [5, 7, 9]) {
       const delays = delaysOf({ acceptors: n, learners: n, placement: 'together' });
       expect(Object.values(delays)).toEqual(Array(n).fill(formulas.delaysToLearn));
@@ -135,7 +135,7 @@ describe('flexible quorums', () => {
     [5, 4, 2],
     [6, 6, 1],
     [7, 3, 5],
-  ])(`n = %i, q1 = %i, q2 = %i: phase 2 forces ${forcedWrites}`, (acceptors, q1, q2) => {
+  ])(`n = %i, q1 = %i, q2 = %i: forced writes in phase 2: ${forcedWrites}`, (acceptors, q1, q2) => {
     const quorums = { acceptors, phase1Quorum: q1, phase2Quorum: q2, thrifty: true };
     const { metrics } = runFaultFree(quorums);
     expect(metrics.messages.sent).toBe(2 * q1 + 2 * q2);

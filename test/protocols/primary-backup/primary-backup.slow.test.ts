@@ -34,7 +34,7 @@ describe('costs', () => {
   });
 
   // DSLabs lab 2 (test 5): at most two messages per node per ping interval.
-  test('the view server is not asked for every request', () => {
+  test('the view server is not queried for every request', () => {
     const { metrics, virtualMs, parameters } = run(system, {
       seed: 1,
       scenario: 'no-faults',

@@ -49,7 +49,7 @@ describe.each(systems)('in $name', (system) => {
     provide: { coordinator: { actions: { inquireOfAcknowledged: assign({}) } } },
   }) as AnySystem;
   test.each([5851, 15_843])(
-    'swarm seed %i: an acknowledged participant must be retried',
+    'swarm seed %i: a participant that has acknowledged must be queried again',
     (seed) => {
       expect(swarmRun(withoutInquiries, seed).outcome).toBe('stuck');
       expect(swarmRun(system, seed).outcome).not.toBe('stuck');

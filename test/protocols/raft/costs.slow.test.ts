@@ -72,7 +72,7 @@ describe('a command at a leader', () => {
     // The leader's and the followers' forced writes overlap, so only one adds to the latency.
     [10, 5, 45],
     [10, 18, 58],
-  ])('is answered after 4 delays and one forced write: d = %d, w = %d', (d, writeMs, ms) => {
+  ])('gets a response after 4 delays and one forced write: d = %d, w = %d', (d, writeMs, ms) => {
     expect(runSteadyState(3, 1, d, writeMs).metrics.operations.latency.maxMs).toBe(ms);
   });
 

@@ -76,7 +76,7 @@ test('a lease that ignores drift is caught within 30 random partitions, and the 
   for (const seed of seeds) expect(cutAtRandom(leases, seed).verdict, `seed ${seed}`).toBe('holds');
 });
 
-test('linearizable under 10 profiles of a swarm', () => {
+test('linearizable under 10 swarm profiles', () => {
   for (let seed = 1; seed <= 10; seed++) {
     const parameters = { servers: seed % 2 === 0 ? 3 : 5, clients: 3 };
     const result = run(leases, { seed, parameters, ...swarm(leases, seed, { parameters }) });
@@ -119,7 +119,7 @@ const requestVote = {
 };
 
 describe('the assumptions behind a lease', () => {
-  test('a response identifies the request that it answers', () => {
+  test('a response identifies its request', () => {
     const { gets } = follower();
     const response = gets({
       type: 'AppendEntries',

@@ -71,7 +71,7 @@ test('the newest configuration of a long log is found after any change', () => {
   );
 });
 
-test('a majority has reached the median of the sorted values', () => {
+test('the index that a majority has reached is the median of the sorted values', () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -1, max: 5 }), { maxLength: 7 }), (values) => {
       const voters = values.map((_, index) => String(index));

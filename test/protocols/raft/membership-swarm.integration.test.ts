@@ -5,7 +5,7 @@ import { expectMembersExplained } from './members-explained.ts';
 
 const profiles = sized(200, 60);
 
-test('safe, and every outcome explained, under swarm profiles', () => {
+test('safe, and never stuck, under swarm profiles', () => {
   const observed = expectMembersExplained(profiles);
   for (const subject of ['recovered', 'several leaders', 'members changed', 'joint'])
     expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 5);

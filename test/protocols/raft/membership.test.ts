@@ -55,7 +55,7 @@ describe('the active configuration', () => {
 });
 
 describe('a majority', () => {
-  test('is more than half of the voters, and nobody else counts', () => {
+  test('is more than half of the voters, and non-voters do not count', () => {
     expect(isQuorum([fourServers], ['s1', 's2'])).toBe(false);
     expect(isQuorum([fourServers], ['s1', 's2', 's5'])).toBe(false);
     expect(isQuorum([fourServers], ['s1', 's2', 's4'])).toBe(true);

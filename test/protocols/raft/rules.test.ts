@@ -110,7 +110,7 @@ describe('a vote', () => {
   ])('for %s', (_, logs, request, granted) => {
     expect(sent(server(logs).gets(request)).length).toBe(granted ? 1 : 0);
   });
-  test('of a lower term is answered with the higher one', () => {
+  test('of a lower term gets a response with the higher one', () => {
     expect(sent(server('3 3 3').gets(requestVote(2, 9, 2)))).toEqual([
       { type: 'Vote', term: 3, granted: false },
     ]);

@@ -151,7 +151,7 @@ describe('InstallSnapshot', () => {
       expect(effectsOf(step)).toEqual([['installed', { index: 3 }], 'replace', acknowledged(3)]);
     }
   });
-  test('leaves what follows its last entry', () => {
+  test('keeps the entries after its last entry', () => {
     const server = follower('1.1.2.2.3');
     expect(effectsOf(server.gets(install(3, 2)))).toContainEqual(acknowledged(3));
     expect(server.knows.log).toEqual(logOf(snapshot(3, 2), 2, 3));
@@ -184,7 +184,7 @@ describe('a server', () => {
       entry(2),
     ]);
   });
-  test('takes entries that begin inside its snapshot, and drops none', () => {
+  test('accepts entries that begin inside its snapshot, and drops none', () => {
     const server = follower('1.1.2.2', 3);
     server.gets(append(4, 2, [], 3));
     const step = server.gets(append(1, 1, [1, 2]));
@@ -201,7 +201,7 @@ test('a follower that was down catches up by a snapshot', () => {
 
 const profiles = sized(200, 80);
 
-test('safe, and every outcome explained, under swarm profiles with snapshots', () => {
+test('safe, and never stuck, under swarm profiles with snapshots', () => {
   const observed = expectExplained(3, profiles, { snapshotEvery: 1 });
   for (const subject of ['recovered', 'several leaders', 'snapshot installed'])
     expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
@@ -213,7 +213,7 @@ describe('a store that compacts its log', () => {
     return run(system, { seed, parameters, ...swarm(system, seed, { parameters }) });
   };
 
-  test('stays linearizable under 20 profiles: the sessions are a part of the snapshot', () => {
+  test('stays linearizable under 20 swarm profiles: sessions are part of the snapshot', () => {
     let installed = 0;
     for (let seed = 1; seed <= 20; seed++) {
       const { verdict, outcome, metrics } = runWithFaults(kvRaft as AnySystem, seed);
@@ -223,7 +223,7 @@ describe('a store that compacts its log', () => {
     expect(installed).toBeGreaterThan(5);
   });
 
-  test('is caught within 20 profiles if a snapshot carries its index but not its state', () => {
+  test('is caught within 20 swarm profiles if a snapshot carries its index but not its state', () => {
     const emptySnapshots = variant(kvRaft as AnySystem, 'hollow-snapshot', {
       provide: {
         server: {

@@ -117,7 +117,7 @@ test('pre-vote costs 2(n - 1) messages, one round trip and no write (raft-costs.
   }
 });
 
-test('safe, and every outcome explained, under 30 profiles', () => {
+test('safe, and never stuck, under 30 swarm profiles', () => {
   for (let seed = 1; seed <= 30; seed++) {
     const parameters = {
       servers: seed % 2 === 0 ? 3 : 5,

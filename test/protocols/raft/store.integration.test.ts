@@ -37,7 +37,7 @@ describe('every scenario', () => {
   );
 });
 
-test('linearizable and explained under swarm profiles', () => {
+test('linearizable, and never stuck, under swarm profiles', () => {
   for (let seed = 1; seed <= sized(30, 10); seed++) {
     const result = swarmRun(store, seed);
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
@@ -61,7 +61,7 @@ describe('a command that is sent again', () => {
     expect(violatedIn(run(withoutSessions, { seed: 1, scenario }))).toEqual(['linearizable']);
   });
 
-  test('is executed twice within 60 profiles, too', () => {
+  test('is executed twice within 60 swarm profiles, too', () => {
     const found = Array.from({ length: 60 }, (_, index) => index + 1).find((seed) =>
       violatedIn(swarmRun(withoutSessions, seed)).includes('linearizable'),
     );
@@ -80,7 +80,7 @@ describe('sessions', () => {
   });
   const get = { f: 'get', key: 'k' };
 
-  test('are known by the index of their registration', () => {
+  test('are identified by the index of their registration', () => {
     const { result } = machine.apply(machine.initial, { type: 'register' }, at(7));
     expect(result).toEqual({ session: 7 });
   });

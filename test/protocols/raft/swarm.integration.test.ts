@@ -7,14 +7,11 @@ import { expectExplained } from './explained.ts';
 
 const profiles = sized(60, 30);
 
-test.each([3, 5])(
-  '%d servers: safe, and every outcome explained, under swarm profiles',
-  (servers) => {
-    const observed = expectExplained(servers, profiles);
-    for (const subject of ['recovered', 'several leaders'])
-      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
-  },
-);
+test.each([3, 5])('%d servers: safe, and never stuck, under swarm profiles', (servers) => {
+  const observed = expectExplained(servers, profiles);
+  for (const subject of ['recovered', 'several leaders'])
+    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
+});
 
 test('a client whose responses are always lost retries forever, so the run is blocked and never idle', () => {
   const parameters = { servers: 3, clients: 2 };

@@ -54,7 +54,7 @@ describe('the leader', () => {
     expect(sent(s1.gets(appended('s2')))).toEqual([{ type: 'TimeoutNow', term: 1 }]);
     expect(sent(s1.gets(appended('s2')))).toEqual([]);
   });
-  test('takes no requests and no reads meanwhile, and takes them again after', () => {
+  test('accepts no requests or reads during a transfer, and accepts them again afterwards', () => {
     const s1 = leader();
     const request = { type: 'Request', from: 'c1', serial: 1, command: 'x' };
     s1.gets(order);
@@ -84,7 +84,7 @@ describe('a leader with a lease', () => {
   const read = { type: 'Read', from: 'c1', serial: 2, query: null, now: 102 };
   const responses = (step: LocalStep) => sent(step).filter(({ type }) => type === 'Response');
 
-  test('answers reads by itself', () => {
+  test('serves reads locally', () => {
     const s1 = leader({ leases: true });
     s1.gets({ type: 'Appended', ...renewal });
     expect(responses(s1.gets(read))).toHaveLength(1);

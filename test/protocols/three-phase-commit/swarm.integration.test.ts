@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { expectExplained } from './explained.ts';
 
-test('AC1 to AC3 hold and every outcome is explained under 500 profiles', () => {
+test('AC1 to AC3 hold and no run is stuck under 500 swarm profiles', () => {
   const observed = expectExplained(500);
   for (const subject of ['recovered', 'commit', 'abort'])
     expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(10);

@@ -65,7 +65,7 @@ describe('a commit without faults', () => {
   });
 });
 
-test('an abort costs a message for each site, and one more for each before the one that says no', () => {
+test('an abort costs one message per site, and one more per site before the no voter', () => {
   const observed = new Set<number>();
   for (let seed = 1; seed <= 300; seed++) {
     const result = runFaultFree(4, 'any', seed);

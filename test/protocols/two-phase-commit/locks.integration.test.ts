@@ -36,7 +36,7 @@ describe('the price of blocking', () => {
   const crashed = runScenario('coordinator-crash');
   const otherClients = /^c[23]\./;
 
-  test('without faults everybody commits, one after the other', () => {
+  test('without faults all transactions commit, one after the other', () => {
     expect([faultFree.verdict, faultFree.outcome]).toEqual(['holds', 'recovered']);
     expect(count(faultFree, 'commit')).toBe(15);
     expect(faultFree.metrics.marks.committed).toBe(15);
@@ -115,7 +115,7 @@ describe('a participant that crashes', () => {
     expect(decidedIn(result)['c1.1']).toBe('commit');
   });
 
-  test('and loses its disk has lost half a transfer', () => {
+  test('and loses its disk loses half of a transfer', () => {
     const result = runScenario('storage-loss');
     const violated = result.properties.filter(({ verdict }) => verdict === 'violated');
     expect(violated.map(({ name }) => name)).toContain('money');

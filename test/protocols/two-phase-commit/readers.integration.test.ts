@@ -106,7 +106,7 @@ describe.each(variants)('$id', ({ id, system }) => {
 });
 
 describe('a read-only participant', () => {
-  test('may vote no, as everybody may, and the others abort', () => {
+  test('may vote no, like any participant, and the others abort', () => {
     const parameters = { participants: 3, readers: 2, votes: 'one-no' } as const;
     const result = run(twoPhaseCommit, { seed: 1, scenario: 'no-vote', parameters });
     const { decided, votes } = observedIn(result);

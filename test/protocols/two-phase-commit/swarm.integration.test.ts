@@ -10,13 +10,13 @@ import { expectExplained } from './explained.ts';
 
 const seeds = 500;
 
-test(`AC1 to AC3 hold and every outcome is explained under ${seeds} profiles`, () => {
+test(`AC1 to AC3 hold and no run is stuck under ${seeds} swarm profiles`, () => {
   const observed = expectExplained(twoPhaseCommit, seeds);
   for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
     expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(2);
 });
 
-describe('a planted bug is found within 150 profiles', () => {
+describe('a planted bug is found within 150 swarm profiles', () => {
   test.each(bugs)('$name', ({ name, variation, parameters }) => {
     const broken = variant(twoPhaseCommit, name, variation);
     let found: number | undefined;

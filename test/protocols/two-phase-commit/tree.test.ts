@@ -52,28 +52,31 @@ describe('a commit without faults', () => {
     }
   });
 
-  test.each(fanOuts)('takes the delays of the star times the depth, fan-out %i', (fanOut) => {
-    const { coordinator, participant } = { coordinator: 2, participant: 3 };
-    for (let n = 1; n <= 10; n++) {
-      const depth = depthOf(n, fanOut);
-      const result = runFaultFree(n, fanOut, { d: 1, w: 0, trace: true });
-      const decidedAt = (namePattern: RegExp): number[] =>
-        result.trace.flatMap(({ atUs = 0, effects }) =>
-          effects.some(
-            (effect) =>
-              effect.type === 'mark' &&
-              effect.name === 'decided' &&
-              namePattern.test(effect.process),
-          )
-            ? [atUs / 1000]
-            : [],
-        );
-      expect(decidedAt(/coordinator/)).toEqual([coordinator * depth]);
-      expect(Math.max(...decidedAt(/^p/))).toBe(participant * depth);
-    }
-  });
+  test.each(fanOuts)(
+    'takes the delays of flat two-phase commit times the depth, fan-out %i',
+    (fanOut) => {
+      const { coordinator, participant } = { coordinator: 2, participant: 3 };
+      for (let n = 1; n <= 10; n++) {
+        const depth = depthOf(n, fanOut);
+        const result = runFaultFree(n, fanOut, { d: 1, w: 0, trace: true });
+        const decidedAt = (namePattern: RegExp): number[] =>
+          result.trace.flatMap(({ atUs = 0, effects }) =>
+            effects.some(
+              (effect) =>
+                effect.type === 'mark' &&
+                effect.name === 'decided' &&
+                namePattern.test(effect.process),
+            )
+              ? [atUs / 1000]
+              : [],
+          );
+        expect(decidedAt(/coordinator/)).toEqual([coordinator * depth]);
+        expect(Math.max(...decidedAt(/^p/))).toBe(participant * depth);
+      }
+    },
+  );
 
-  test('forces once a level before the coordinator decides, and once at the coordinator', () => {
+  test('has one forced write per level before the coordinator decides, and one at the coordinator', () => {
     for (const [n, fanOut] of [
       [3, 1],
       [3, 2],
@@ -119,7 +122,7 @@ describe('the scenario', () => {
   });
 });
 
-test('three levels in a row are safe under a crash, and everybody can decide', () => {
+test('a chain of three levels is safe under a crash, and every node can decide', () => {
   const { verdict, complete } = check(treeCommit as AnySystem, {
     parameters: { participants: 2, fanOut: 1 },
     scope: { crashes: 1, loss: true, duplication: false },

@@ -155,7 +155,7 @@ test('a wait is a warning if it is for a condition, or if a timer may get the pr
   expect(await waiting('message', handler('message'))).toEqual(['error unbounded-wait: wait']);
 });
 
-test('a loop whose exit is only full of tokens is not infinite', async () => {
+test('a loop whose exit is blocked only by the token limit is not infinite', async () => {
   const text = processOf(
     ...['fork', 'join'].map((id) => node('parallelGateway', id)),
     ...['again', 'more', 'retry'].map((id) => node('exclusiveGateway', id)),

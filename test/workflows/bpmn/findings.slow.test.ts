@@ -121,7 +121,7 @@ test('conditions after a parallel gateway are ignored', async () => {
   expect(await found(text)).toEqual(['error ignored-condition: g']);
 });
 
-test('errors without a code are told apart by the error that they refer to', async () => {
+test('errors without a code are distinguished by the error that they refer to', async () => {
   expect(await found(caseOf('two-error-codes').replace(/ errorCode="\w+"/g, ''))).toEqual([]);
 });
 
@@ -203,7 +203,7 @@ describe('two pools', () => {
     );
   });
 
-  test('that both decide may decide alike, which is only a note', async () => {
+  test('that both branch may choose consistently, so the deadlock is only a note', async () => {
     const decidingBuyer =
       buyer +
       node('exclusiveGateway', 'known') +
@@ -289,7 +289,7 @@ describe('compensation', () => {
 });
 
 describe('size', () => {
-  test('40 parallel branches with choices take states in proportion, and a defect in one is found', async () => {
+  test('40 parallel branches with choices need linearly many states, and a defect in one is found', async () => {
     const branch = (i: number): string =>
       node('exclusiveGateway', `x${i}`) +
       node(i === 25 ? 'parallelGateway' : 'exclusiveGateway', `m${i}`) +

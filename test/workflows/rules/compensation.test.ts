@@ -16,7 +16,7 @@ import {
   task,
 } from './definitions.ts';
 
-describe('an effect that stays after a failure', () => {
+describe('an effect that remains after a failure', () => {
   const reported = (states: States) =>
     workflowFindings(read(machine(states)))
       .findings.filter(({ rule }) => /^(missing|no)-compensation$/.test(rule))
@@ -34,7 +34,7 @@ describe('an effect that stays after a failure', () => {
     ['ChargeCard', 'RefundCard', 'error'],
     ['LaunchInstance', 'TerminateInstance', 'error'],
     ['CreateDraft', 'DeleteDraft', 'warning'],
-  ])('%s, which only a Choice follows with %s: %s', (create, remove, severity) => {
+  ])('%s, with %s only after a Choice: %s', (create, remove, severity) => {
     expect(reported(reviewed(create, remove))).toEqual([`${severity} missing-compensation Review`]);
   });
 
@@ -77,7 +77,7 @@ describe('an effect that stays after a failure', () => {
     expect(reported(states)).toEqual([`error no-compensation ${name}`]);
   });
 
-  test('a handler of its own may be the compensation of a step under another name', () => {
+  test("a step's own handler may be its compensation, whatever its name", () => {
     expect(
       reported({
         ProcessOrder: task('BookRoom', caught('UpdateOrderStatus')),
@@ -92,7 +92,7 @@ describe('an effect that stays after a failure', () => {
   });
 });
 
-test('a task that a loop always runs first is no compensation', () => {
+test('a task that a loop always runs first is not a compensation', () => {
   const restart = machine({
     StopInstance: task('Move'),
     Move: task('StartInstance'),
@@ -104,7 +104,7 @@ test('a task that a loop always runs first is no compensation', () => {
   expect([...workflowFindings(read(restart)).undoing]).toEqual([]);
 });
 
-test('two operations of which the input selects one are no pair', () => {
+test('two operations of which the input selects one are not paired', () => {
   const dispatcher = machine({
     Which: choice(isTrue('$.attach'), 'AttachPolicy', 'DetachPolicy'),
     AttachPolicy: task('More'),

@@ -18,7 +18,7 @@ import {
   task,
 } from './definitions.ts';
 
-describe('no error', () => {
+describe('correct definitions have no error', () => {
   test.each<[string, object]>([
     [
       'a cluster whose creation and termination the input selects',

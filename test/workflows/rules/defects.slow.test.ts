@@ -18,7 +18,7 @@ import {
   task,
 } from './definitions.ts';
 
-describe('one error, at the state to change, with mocks', () => {
+describe('each defect gives one error, at the state to change, with mocks', () => {
   test.each<[string, string, object]>([
     [
       'missing-compensation',

@@ -85,7 +85,7 @@ describe('a step without a Catch, beside others without one', () => {
     ]);
   });
 
-  test('is none for a step that the error path runs too, or outside a `try` block', () => {
+  test('is not reported for a step that the error path runs too, or outside a `try` block', () => {
     expect(
       errorsIn(
         machine({
@@ -100,7 +100,7 @@ describe('a step without a Catch, beside others without one', () => {
     expect(reported({ Prepare: task('Try'), Try, Save: task(null) })).toEqual([]);
   });
 
-  test('is none if the others catch one named error, or most steps have no Catch', () => {
+  test('is not reported if the others catch one named error, or most steps have no Catch', () => {
     const blurred = caught('NotifyFailure', 'Blurred');
     expect(
       reported({ Crop: task('Match', blurred), Match: task('Index', blurred), Index: task(null) }),

@@ -24,6 +24,6 @@ test.each([
   [{ Resource: `\${Unknown}` }, Number.POSITIVE_INFINITY],
   [{ Resource: `arn:\${AWS::Partition}:states:::batch:submitJob.sync` }, Number.POSITIVE_INFINITY],
   [{ ...callback, HeartbeatSeconds: 60 }, Number.POSITIVE_INFINITY],
-])('the longest time of %j is %d s', (fields, seconds) => {
+])('the maximum duration of %j is %d s', (fields, seconds) => {
   expect(longestTime(read(machine({ Work: task(null, fields) }))).seconds).toBe(seconds);
 });

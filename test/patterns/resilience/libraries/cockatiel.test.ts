@@ -150,7 +150,7 @@ describe('cockatiel and our policies agree', () => {
       1,
     ));
 
-  test('with a breaker of failures in a row', () =>
+  test('with a consecutive-failure breaker', () =>
     expectSameBehaviour(
       fc.record({ script: sequentialCalls(25), failures: fc.integer({ min: 1, max: 4 }) }),
       ({ script, failures }) => ({
@@ -163,7 +163,7 @@ describe('cockatiel and our policies agree', () => {
 
   const ratio = fc.constantFrom(0.25, 0.5, 0.75);
 
-  test('with a breaker over a window of counts, until a probe has closed it', () =>
+  test('with a count-based breaker, until a probe has closed it', () =>
     expectSameBehaviour(
       fc.record({
         script: sequentialCalls(25),
@@ -185,7 +185,7 @@ describe('cockatiel and our policies agree', () => {
       3,
     ));
 
-  test('with a breaker over a window of time, within the window', () =>
+  test('with a time-based breaker, within the window', () =>
     expectSameBehaviour(
       fc.record({ script: sequentialCalls(25), minimum: fc.integer({ min: 1, max: 6 }), ratio }),
       ({ script, minimum, ratio }) => ({
@@ -200,7 +200,7 @@ describe('cockatiel and our policies agree', () => {
       4,
     ));
 
-  test('with a bulkhead, where no call is made in the moment in which another ends', () =>
+  test('with a bulkhead, if no call starts at the instant when another ends', () =>
     expectSameBehaviour(
       fc.record({
         script: overlappingCalls(18),
@@ -261,7 +261,7 @@ describe('cockatiel differs from us:', () => {
     expect(runWithPolicies([actual], script).begun).toEqual(['0 0', '0 101', '0 402', '0 1303']);
   });
 
-  test('its window of time moves by one slice a call, so that failures outlive an idle minute', async () => {
+  test('its time window advances one slice per call, so failures outlive an idle minute', async () => {
     const four = [0, 10, 20, 30].map((atMs) => [atMs, 'error'] as const);
     const script = calls(...four, [60_000, 'error'], [60_010, null]);
     const createPolicy = breakerOver(
@@ -300,7 +300,7 @@ describe('cockatiel differs from us:', () => {
     expect(actual.ends[1]).toBe('reply 101');
   });
 
-  test('an error that it does not handle closes it half-open', async () => {
+  test('an unhandled error closes it when half-open', async () => {
     const script = calls([0, 'error'], [100, 'mistake']);
     const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));
     const state = async () => {
@@ -317,7 +317,7 @@ describe('cockatiel differs from us:', () => {
     expect(runWithPolicies([actual], script).marks).toEqual(['opened', 'half-opened']);
   });
 
-  test('a failure of a call from before it opened opens it again', async () => {
+  test('a late failure of a call admitted before it opened reopens it', async () => {
     // The first call fails at 200 ms, after the third has closed the breaker again.
     const script = calls([0, 'error', 200], [10, 'error'], [100, null], [210, null]);
     const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));

@@ -102,7 +102,7 @@ const ourBreaker = (ratio: number, minimum: number): Policy =>
   });
 
 describe('opossum and our policies agree', () => {
-  test('with a breaker over a window of time, until a probe has closed it', () =>
+  test('with a time-based breaker, until a probe has closed it', () =>
     expectSameBehaviour(
       fc.record({
         script: sequentialCalls(25),
