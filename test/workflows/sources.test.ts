@@ -115,3 +115,11 @@ test('any mix of YAML fragments is parsed or has errors, and keeps its lines', (
     { seed: 1, numRuns: 1000 },
   );
 });
+
+test.each(['!GetAtt Charge.Arn', '{ "Fn::GetAtt": [Charge, Arn] }'])(
+  'an included definition may have the Resource %s',
+  (arn) => {
+    const text = `StartAt: Work\nStates:\n  Work:\n    Type: Task\n    Resource: ${arn}\n    End: true\n`;
+    expect(readWorkflow(text, 'order.yml').States.Work?.Resource).toBe(`\${Charge.Arn}`);
+  },
+);

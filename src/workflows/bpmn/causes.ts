@@ -1,6 +1,6 @@
 /** Finds the split in a counterexample that causes the defect at a later gateway. */
 import { ancestorsOf, type BpmnNode, downstreamOf, type Flow, processOf } from './graph.ts';
-import type { Move } from './move.ts';
+import { type Move, startsOf } from './move.ts';
 import { isToken, type Place } from './net.ts';
 
 /** A token, and the move that produced it from an earlier token. */
@@ -115,4 +115,20 @@ export function pairedChoices(
     if (waitChoice !== undefined && other !== undefined) return [waitChoice, other];
   }
   return [];
+}
+
+/**
+ * Whether a sender follows a start event that the path has not taken. The search has at most one instance of each
+ * process, while an engine starts another one whenever that event occurs.
+ */
+export function needsOtherInstance(path: readonly Move[], senders: readonly BpmnNode[]): boolean {
+  const passed = new Set(path.flatMap(({ passes }) => passes));
+  return senders.some((sender) => {
+    const leadsToSender = (start: BpmnNode): boolean =>
+      [sender, ...ancestorsOf(sender)].some((node) => downstreamOf([start]).has(node));
+    const starts = startsOf(processOf(sender));
+    const taken = starts.filter((start) => passed.has(start));
+    const canOccur = (start: BpmnNode): boolean => taken.length > 0 || start.receives.length === 0;
+    return !taken.some(leadsToSender) && starts.filter(canOccur).some(leadsToSender);
+  });
 }

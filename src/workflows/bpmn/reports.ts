@@ -1,6 +1,7 @@
 /** The message, fix and severity of each finding in a BPMN process. */
 import { type Finding, findingOf } from '../rules/finding.ts';
 import type { RuleId } from '../rules/rules.ts';
+import { needsOtherInstance } from './causes.ts';
 import { splitsOnUnrelatedConditions } from './conditions.ts';
 import { isForCaller } from './defects.ts';
 import {
@@ -94,14 +95,22 @@ export function messageDeadlock(
     waiting.length > 1
       ? `${listNodes(waiting)} wait for each other's messages forever`
       : `${first.name} waits forever: on this path, nothing more comes from ${senders}`;
+  const otherSender = !isDrawn
+    ? 'a process outside this file'
+    : needsOtherInstance(
+          path,
+          channels.map(({ source }) => source),
+        )
+      ? 'an instance that begins at another start event'
+      : undefined;
   return report(
     'deadlock',
     waiting,
     {
-      what: isDrawn ? what : `${what}, unless a process outside this file sends it`,
+      what: otherSender === undefined ? what : `${what}, unless ${otherSender} sends it`,
       fix: 'send a message on every path of the sender and receive the alternatives with an event-based gateway, or add a timer',
       // A receiver without an incoming flow may be meant as an optional entry point.
-      severity: isDrawn && !waiting.every(lacksIncoming) ? 'error' : 'warning',
+      severity: otherSender === undefined && !waiting.every(lacksIncoming) ? 'error' : 'warning',
     },
     path,
   );

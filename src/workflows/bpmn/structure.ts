@@ -131,7 +131,7 @@ export function unreachedFindings(
     const problem = isJoin(node)
       ? 'never gets all its tokens'
       : isInClosedLoop
-        ? 'is in a loop that nothing leads into'
+        ? 'is in a loop that no sequence flow leads into'
         : node.kind === 'catch' || node.kind === 'start' || host !== undefined
           ? 'never occurs'
           : 'is never reached';

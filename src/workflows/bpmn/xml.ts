@@ -91,7 +91,9 @@ export async function parseBpmn(original: string, file: string): Promise<BpmnXml
   const text = withAsciiIds(original);
   moddle ??= new BpmnModdle();
   const { rootElement, warnings } = await moddle.fromXML(text).catch((error: Error) => {
-    throw new UserError(`${file} is not BPMN: ${parserMessage(error.message)}`);
+    const lacksNamespace = /<definitions\b(?![^>]*\sxmlns\s*=)/.test(text);
+    const reason = lacksNamespace ? namespaceHint : parserMessage(error.message);
+    throw new UserError(`${file} is not BPMN: ${reason}`);
   });
   // The parser drops an element that it cannot read, and only warns.
   const lost = warnings.find(({ message }) => lostElement.test(message));
@@ -110,6 +112,9 @@ export async function parseBpmn(original: string, file: string): Promise<BpmnXml
     },
   };
 }
+
+const namespaceHint =
+  '<definitions> has no namespace; add xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"';
 
 const lostElement =
   /^unparsable content <(\w+:)?(\w*(task|event|gateway|process|flow|eventDefinition)|callActivity|transaction|participant|collaboration|association|conditionExpression)>/i;

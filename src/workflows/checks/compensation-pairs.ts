@@ -72,7 +72,10 @@ export function compensationsOf(
     )
       return;
     if (normal.has(compensation) && completesCase(compensation)) return;
-    if (normal.has(compensation) && areIndependent(graph, task, compensation)) optional.add(task);
+    // With no work between them, `EnableRoutes` and `DisableRoutes` act on different resources.
+    const isSeparate = (): boolean =>
+      task.next === compensation.name || areIndependent(graph, task, compensation);
+    if (normal.has(compensation) && isSeparate()) optional.add(task);
     else if (!reachable.has(compensation) || leadsTo(graph, task, [compensation]))
       add(task, compensation);
   };

@@ -23,6 +23,7 @@ import {
   startsCompute,
 } from './effects.ts';
 import { pathThrough } from './handlers.ts';
+import { causeOf, fixFor, type Leak } from './leak.ts';
 import { phraseOf } from './pairs.ts';
 import { type Outcome, outcomeOf, PendingEffects } from './pending-effects.ts';
 import { leadsTo, statesAfterCatch } from './reachability.ts';
@@ -31,15 +32,6 @@ import {
   type Requirement,
   requiredCompensations,
 } from './required-compensations.ts';
-
-/** An edge after which the effects of `tasks` are never compensated. */
-interface Leak {
-  readonly edge: Edge;
-  readonly tasks: bigint;
-  readonly outcome: Outcome;
-  /** The state at which the finding is reported, and where the fix belongs. */
-  readonly site: Node;
-}
 
 /** The maximum number of tasks that a finding lists in `states`. */
 const maxNamed = 20;
@@ -125,6 +117,7 @@ export class CompensationRule {
     const { graph, edges, normal, paths } = this.#context;
     const effects = this.#effects;
     const outlasting = outlastingStates(graph);
+    const outlastingOnce = outlastingStates(graph, false);
     const pendingCompensations = (isAllowed: (edge: Edge) => boolean) =>
       solve(paths, 'backward', (edge, bits) =>
         isAllowed(edge) ? bits | (takesEffect(edge) ? effects.compensatedBy(edge.node) : 0n) : 0n,
@@ -137,6 +130,7 @@ export class CompensationRule {
         continue;
       if (fault === 'deadline' && !outlasting.has(node)) continue;
       if (fault === 'abort' && !this.#canFailByItself(edge)) continue;
+      const needsLoop = fault === 'deadline' && !outlastingOnce.has(node);
       const planned = compensatedNext[from.id] as bigint;
       const isIgnored = !doesWork(node) || node.catchers[catcher ?? -1]?.next === node.next;
       for (const outcome of ['failure', 'success'] as const) {
@@ -145,7 +139,8 @@ export class CompensationRule {
         // A failing step of an error handler is blamed only for the tasks that the handler would have compensated.
         if (!normal.has(node) && fault !== 'abort') tasks &= planned;
         if (outcome === 'success' && isIgnored) tasks &= planned;
-        if (tasks !== 0n) yield* this.#attributeLeak({ edge, tasks, outcome, site: node });
+        if (tasks !== 0n)
+          yield* this.#attributeLeak({ edge, tasks, outcome, site: node, needsLoop });
       }
     }
   }
@@ -253,7 +248,9 @@ export class CompensationRule {
     };
   }
 
-  #severity({ edge, site }: Leak, tasks: readonly Node[]) {
+  #severity({ edge, site, needsLoop }: Leak, tasks: readonly Node[]) {
+    // A counter, or the limit on the events of an execution, may end the loop first.
+    if (needsLoop === true) return 'warning';
     const { graph, compensations, normal } = this.#context;
     const isCompensatedLater = (task: Node): boolean =>
       leadsTo(graph, site, compensations.of.get(task) ?? []);
@@ -399,26 +396,4 @@ export class CompensationRule {
     const hasEnded = status !== 'WAITING' && (status === 'SUCCEEDED') === (outcome === 'success');
     return hasEnded && countOf(execution, task, 'Succeeded') > compensated;
   }
-}
-
-function causeOf({ edge, site }: Leak): string {
-  const { fault, node, move } = edge;
-  if (fault === 'deadline') return `if the workflow's timeout expires during ${node.name}`;
-  if (fault === 'abort')
-    return `if another ${node.type === 'Map' ? 'item' : 'branch'} of ${node.name} fails`;
-  if (fault === undefined) return `on a path without errors to ${node.name}`;
-  return `if ${move?.label(node.name)}${site === node ? '' : ` in ${site.name}`}`;
-}
-
-function fixFor({ edge, site }: Leak, { name: compensation }: Node): string {
-  const { fault, node, catcher } = edge;
-  if (fault === 'deadline')
-    return `no Catch sees the workflow's timeout: limit ${node.name} so that it ends earlier, and run ${compensation} then`;
-  if (fault === undefined) return `run ${compensation} before ${node.name}`;
-  if (fault === 'abort')
-    return `catch the error inside each ${node.type === 'Map' ? 'item' : 'branch'}, or add a Catch to ${node.name} that compensates all of them`;
-  const target = site === node ? node.catchers[catcher ?? -1]?.next : undefined;
-  if (target !== undefined)
-    return `make the Catch of ${node.name} that leads to ${target} run ${compensation}`;
-  return `add a Catch for States.ALL to ${site.name} that leads to ${compensation}`;
 }

@@ -86,6 +86,12 @@ function serverlessDefinitions(value: JsonObject): readonly EnclosedDefinition[]
 const isStateMachine = (type: Json | undefined): boolean =>
   type === 'AWS::Serverless::StateMachine' || type === 'AWS::StepFunctions::StateMachine';
 
+/** A plain definition with placeholders, if it was written to be included in a template: a Resource is then a function. */
+export function resolveIncluded(value: JsonObject): Json {
+  const isIncluded = /"Resource":\{"(Ref|Fn::\w+)":/.test(JSON.stringify(value));
+  return isIncluded ? withPlaceholders(value) : value;
+}
+
 /** Replaces CloudFormation's intrinsic functions with `${...}` placeholders. */
 function withPlaceholders(value: Json): Json {
   if (Array.isArray(value)) return value.map((one) => withPlaceholders(one as Json));

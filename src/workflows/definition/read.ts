@@ -2,7 +2,7 @@ import { suggestion, UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import { isObject } from '../data/json.ts';
 import { withoutTerraformSyntax } from '../sources/terraform.ts';
-import { type EnclosedDefinition, enclosedDefinitions } from './enclosing.ts';
+import { type EnclosedDefinition, enclosedDefinitions, resolveIncluded } from './enclosing.ts';
 import { parseJsonOrYaml } from './parse.ts';
 import { withReferences } from './references.ts';
 import type { MachineDefinition } from './types.ts';
@@ -64,7 +64,7 @@ function readDefinitions(text: string, file: string): Definitions {
   const enclosed = value.States === undefined ? enclosedDefinitions(value) : undefined;
   if (enclosed === undefined)
     return {
-      inside: [{ name: undefined, machine: validateDefinition(value, file) }],
+      inside: [{ name: undefined, machine: validateDefinition(resolveIncluded(value), file) }],
       elsewhere: [],
     };
   const embedded = enclosed.flatMap(({ name, definition, references }) => {

@@ -13,14 +13,14 @@ import {
 /**
  * The states that can outlast the workflow's timeout: a Wait in a loop or with a duration from the data, a callback or
  * activity without a timeout, and a Wait or task timeout that ends too late when added to the preceding Waits. The
- * duration of other tasks is unknown.
+ * duration of other tasks is unknown. With `countsLoops` false, each loop is taken once.
  */
-export function outlastingStates(graph: Graph): ReadonlySet<Node> {
+export function outlastingStates(graph: Graph, countsLoops = true): ReadonlySet<Node> {
   const outlasting = new Set<Node>();
   if (graph.deadline === undefined) return outlasting;
   const limit = graph.deadline.seconds ?? Number.POSITIVE_INFINITY;
   const targets = (node: Node) => targetsOf(node).map((name) => nodeOf(graph, name));
-  const inLoop = new Set(loopsOf(graph).flat());
+  const inLoop = new Set(countsLoops ? loopsOf(graph).flat() : []);
   /** Returns the longest total of the Waits of a machine, with each loop taken once. */
   const visit = (machine: Machine, startSeconds: number, isRepeated: boolean): number => {
     const arrivals = new Map([[nodeOf(graph, machine.start), startSeconds]]);

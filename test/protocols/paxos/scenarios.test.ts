@@ -28,7 +28,7 @@ describe('the chosen value and the outcome of each scenario', () => {
     'acceptor-restart': recoveredOutcome('"v1"'),
     'acceptor-restart-voted': recoveredOutcome('"v1"'),
     'majority-crash': blockedOutcome(
-      /^p1 reaches 1 of 3 acceptors, and phase 2 needs 2; l1 reaches nobody/,
+      /^p1 reaches 1 of 3 acceptors, and phase 2 needs 2; l1 reaches no node/,
     ),
     'majority-crash-and-return': recoveredOutcome('"v1"'),
     'proposer-crash-partial-2a': recoveredOutcome('"v1"'),

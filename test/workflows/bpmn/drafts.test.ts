@@ -56,3 +56,33 @@ test('a deadlock is an error in a draft too', async () => {
   const text = forCamunda(gateways, tasks('a', 'b'), flows('s>split>a>join>e', 'split>b>join'));
   expect(await found(text)).toEqual(['error deadlock: join']);
 });
+
+test('a message from another start event of its pool, or to an optional entry point, gives only a warning', async () => {
+  const collaborationOf = (student: readonly string[], office: readonly string[]) =>
+    definitions(
+      `<collaboration id="c"><messageFlow id="f" sourceRef="apply" targetRef="applied"/>
+      <messageFlow id="g" sourceRef="enrol" targetRef="enrolled"/></collaboration>
+      <process id="student">${student.join('')}</process><process id="office">${office.join('')}</process>`,
+    );
+  const steps = [node('sendTask', 'apply'), node('receiveTask', 'enrolled')];
+  const student = [...steps, node('startEvent', 's'), flows('s>apply>enrolled')];
+  const office = [
+    event('startEvent', 'applied', 'message'),
+    node('sendTask', 'enrol'),
+    tasks('file'),
+  ];
+  const twoStarts = [...office, node('startEvent', 'term'), flows('applied>file', 'term>enrol')];
+  const choosing = [...office, node('exclusiveGateway', 'x'), flows('applied>x>file', 'x>enrol')];
+  expect(await found(collaborationOf(student, twoStarts))).toEqual(['warning deadlock: enrolled']);
+  const appliesLater = [...steps, node('startEvent', 's'), flows('s>enrolled>apply')];
+  expect(await found(collaborationOf(appliesLater, twoStarts))).toEqual([
+    'warning deadlock: enrolled',
+  ]);
+  expect(await found(collaborationOf(student, choosing))).toEqual(['error deadlock: enrolled']);
+  expect(await found(collaborationOf(steps, choosing))).toEqual(['warning deadlock: enrolled']);
+});
+
+test('a file without the namespace is rejected with the fix', async () => {
+  const text = processOf(flows('s>e')).replace('xmlns=', 'xmlns:bpmn=');
+  await expect(found(text)).rejects.toThrow('<definitions> has no namespace; add xmlns=');
+});

@@ -150,3 +150,34 @@ test('a name that says when a task runs still pairs it with what it reverses', (
     ['missing-compensation', 'Attach'],
   ]);
 });
+
+test('an inverse task that follows at once is a separate operation', () => {
+  const steps = {
+    EnableRoutes: task('DisableRoutes', caught('NotifyFailure')),
+    DisableRoutes: task(null, caught('NotifyFailure')),
+    NotifyFailure: task('Failed'),
+    Failed,
+  };
+  expect([...workflowFindings(read(machine(steps))).undoing]).toEqual([]);
+});
+
+test.each([
+  [5, 'warning', 'if the loop through Pause lasts until'],
+  [900, 'error', 'timeout expires during Pause'],
+])(
+  'a polling Wait of %d s can reach the timeout with a lock held: %s',
+  (Seconds, severity, cause) => {
+    const steps = {
+      AcquireLock: task('Pause'),
+      Pause: { Type: 'Wait', Seconds, Next: 'Poll' },
+      Poll: task('Ready', caught('ReleaseLock')),
+      Ready: choice(isTrue('$.ready'), 'ReleaseLock', 'Pause'),
+      ReleaseLock: task(null),
+    };
+    const { findings } = workflowFindings(read(machine(steps, { TimeoutSeconds: 600 })));
+    expect(findings.find(({ rule }) => rule === 'missing-compensation')).toMatchObject({
+      severity,
+      what: expect.stringContaining(cause),
+    });
+  },
+);
