@@ -138,7 +138,7 @@ describe('Raft in detail', () => {
         { servers: 5, ...rules },
         (faults ?? []) as Fault[],
       );
-    expect(requested({})[1]).toMatch(/forces out leaders by ever higher terms$/);
+    expect(requested({})[1]).toMatch(/deposes leaders with ever higher terms$/);
     for (const rules of [{ preVote: true }, { checkQuorum: true }])
       expect(requested(rules)[0]).toBe('stuck');
   });
