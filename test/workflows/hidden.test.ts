@@ -179,3 +179,15 @@ describe('no hidden failure is found if', () => {
     expect(hiddenIn(definition)).toEqual([]);
   });
 });
+
+test('a notification inside a Parallel reports the error too', () => {
+  const Notify = {
+    Type: 'Parallel',
+    Branches: [{ StartAt: 'Publish', States: { Publish: task(publish, { End: true }) } }],
+    End: true,
+  };
+  const Charge = task(charge, { ...catchTo('Notify', discardsResult), End: true });
+  expect(hiddenIn(machine({ Charge, Notify }))).toMatchObject([
+    { severity: 'note', what: expect.stringContaining('only Publish reports it') },
+  ]);
+});

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { reportsOf } from '../../src/studies/workflows/workflow-reports.ts';
 import { readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
+import { stateLocator } from '../../src/workflows/sources/locations.ts';
 import { hasSharedData, sharedPath } from '../prerequisites.ts';
 
 const head = "document: { dsl: '1.0.3', namespace: test, name: test, version: '0.1.0' }\n";
@@ -154,4 +155,23 @@ test.each([
   ['do: { a: { call: http } }', /do: expected a list of tasks/],
 ])('%s is rejected with its location', (text, reason) => {
   expect(() => read(text)).toThrow(reason);
+});
+
+describe('tasks with the same name in one list', () => {
+  const listen = '- step: { listen: { to: { one: { with: { type: a } } } } }';
+  const steps = ['do:', call('step'), call('other'), listen, call('step')].join('\n  ');
+
+  test('all run, in order', () => {
+    expect(findingsOf(steps)).toEqual(['waits: step #2 (step #2 gets no response)']);
+  });
+
+  test('have their own lines', () => {
+    expect(stateLocator(`${head}${steps}`, 'test.yaml')('step #2', undefined).line).toBe(5);
+  });
+
+  test('cannot be the target of a then', () => {
+    expect(() => read(`${steps}\n  ${call('last', ', then: step')}`)).toThrow(
+      'several tasks are named "step"; rename',
+    );
+  });
 });

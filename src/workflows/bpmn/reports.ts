@@ -198,14 +198,14 @@ export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move
 }
 
 export function infiniteLoop(nodes: readonly BpmnNode[], path: readonly Move[]): Finding {
-  const steps = nodes.filter(({ kind }) => kind === 'task' || kind === 'catch');
+  const steps = nodes.filter(({ kind }) => ['task', 'subprocess', 'catch'].includes(kind));
   const [first] = nodes as [BpmnNode];
   const hasEnd = first.parent?.children.some(({ kind }) => kind === 'end') === true;
   return report(
     'infinite-loop',
     nodes,
     {
-      what: `the process can never end once it is at ${first.name}: every path repeats ${listNodes(steps.length > 0 ? steps : nodes)}`,
+      what: `the process can never end once it is at ${first.name}: no path leaves the loop of ${listNodes(steps.length > 0 ? steps : nodes)}`,
       fix: 'add an exclusive gateway with a flow that leaves the loop',
       // A process without an end event may be meant to run forever.
       severity: hasEnd ? 'error' : 'warning',

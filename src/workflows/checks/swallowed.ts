@@ -5,7 +5,7 @@ import { type Edge, isFaultFree, simplestPath } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import type { Catcher } from '../semantics/errors.ts';
-import { type Node, nodeOf, successorsOf } from '../semantics/graph.ts';
+import { type Node, nodeOf, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import { type Candidate, countOf, type RuleContext } from './context.ts';
 import { doesWork, isCleanup, isReport } from './effects.ts';
 import { afterCatcher, afterState, type Locations } from './error-locations.ts';
@@ -38,7 +38,10 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
       if (!beforeSilentEnd.has(node) || seen.has(key) || before.length > 50) continue;
       seen.add(key);
       const locations = afterState(node.definition, before, !normal.has(node));
-      const reporter = node.type === 'Task' && isReport(node) && !isCleanup(node) ? node : earlier;
+      const reporter =
+        [node, ...node.machines.flatMap(nodesWithin)].find(
+          (one) => one.type === 'Task' && isReport(one) && !isCleanup(one),
+        ) ?? earlier;
       const isReported = node.parent !== undefined && reporter !== undefined;
       if (isLast(node) && locations.length === 0 && !isReported) return { end: node, reporter };
       for (const next of successorsOf(node))

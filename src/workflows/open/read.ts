@@ -101,6 +101,11 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           return isInner
             ? reject(taskLocation, '`then: end` within a try, for or fork is not supported')
             : null;
+        if (ids.has(`${String(then)} #2`))
+          reject(
+            taskLocation,
+            `several tasks are named "${String(then)}"; rename the one to continue with`,
+          );
         return (
           ids.get(String(then)) ??
           reject(

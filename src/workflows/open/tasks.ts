@@ -1,7 +1,7 @@
 /** Lists of tasks in the Open Workflow format. */
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 
-/** A task list, as pairs of name and task. */
+/** A task list, as pairs of name and task. A name that the list repeats is numbered: `wait`, `wait #2`. */
 export type Tasks = readonly (readonly [name: string, task: JsonObject])[];
 
 export function tasksOf(
@@ -11,6 +11,7 @@ export function tasksOf(
 ): Tasks {
   if (!Array.isArray(value) || value.length === 0)
     return reject(location, 'expected a list of tasks');
+  const counts = new Map<string, number>();
   return value.map((one: Json, index) => {
     const [entry, ...others] = isObject(one) ? Object.entries(one) : [];
     if (entry === undefined || others.length > 0 || !isObject(entry[1]))
@@ -18,6 +19,8 @@ export function tasksOf(
         `${location}[${index}]`,
         'expected an object with one key, the name of the task',
       );
-    return [entry[0], entry[1]] as const;
+    const count = (counts.get(entry[0]) ?? 0) + 1;
+    counts.set(entry[0], count);
+    return [count === 1 ? entry[0] : `${entry[0]} #${count}`, entry[1]] as const;
   });
 }

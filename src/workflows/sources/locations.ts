@@ -3,6 +3,7 @@ import { visit as visitJson } from 'jsonc-parser';
 import { type Document, isMap, isPair, isScalar, isSeq, visit } from 'yaml';
 import type { SourceLocation } from '../../findings/finding.ts';
 import { createLocator } from '../../findings/locator.ts';
+import { groupBy } from '../../model/data/group-by.ts';
 import { parseYaml } from './yaml.ts';
 
 /** A key that names a state, or a task of the Open Workflow format. */
@@ -26,8 +27,16 @@ export function stateLocator(source: string, file: string) {
   for (const key of yaml === undefined ? jsonKeys(text) : yamlKeys(yaml.document))
     keys.set(key.name, [...(keys.get(key.name) ?? []), key]);
   return (state: string | undefined, machine: string | undefined): SourceLocation => {
-    const keysNamed = (name: string) =>
-      (keys.get(name) ?? []).filter(({ path }) => machine === undefined || path.includes(machine));
+    const keysNamed = (name: string): readonly Key[] => {
+      // `wait #2` is the second task named `wait` in its list.
+      const [, repeated, number] = keys.has(name) ? [] : (/^(.*) #(\d+)$/.exec(name) ?? []);
+      const found = (keys.get(repeated ?? name) ?? []).filter(
+        ({ path }) => machine === undefined || path.includes(machine),
+      );
+      if (repeated === undefined) return found;
+      const lists = groupBy(found, ({ path }) => path.filter((part) => !/^\d+$/.test(part)).join());
+      return [...lists.values()].flatMap((list) => list[Number(number) - 1] ?? []);
+    };
     // A task with a duplicate name is qualified by its enclosing tasks, such as `order.charge`.
     const plain = (state ?? '').replace(/^each event of |( itself|'+)$/g, '');
     const parts = plain.split('.');
